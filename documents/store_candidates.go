@@ -44,6 +44,7 @@ type Candidate struct {
 	Key           uuid.UUID // see Stored.Key
 	Lineage       [32]byte  // see Row.Lineage
 	Live          bool      // not replaced, not cancelled, and not a cancellation
+	Orphan        bool      // a replacement or cancellation that ended no document
 	ValuesHash    int64     // see Row.ValuesHash
 }
 
@@ -51,19 +52,36 @@ type Candidate struct {
 // or correct a document that has. It calls found with the index of the form, in no particular order, and once for each
 // form that a document has.
 func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidate)) {
-	if len(forms) == 0 {
+	lookups := make([]NumberLookup, len(forms))
+	for i, form := range forms {
+		lookups[i].Form = form
+	}
+	QueueLookups(b, lookups, found)
+}
+
+// NumberLookup selects the documents that QueueCandidates finds for a form. If Partner is set, it also selects that partner's
+// orphaned corrections that have the issuer key and are not dated before Date.
+type NumberLookup struct{ Form, Partner, IssuerKey, Date string }
+
+// QueueLookups is like QueueCandidates, and calls found with the index of the lookup.
+func QueueLookups(b *pgx.Batch, lookups []NumberLookup, found func(i int, c *Candidate)) {
+	if len(lookups) == 0 {
 		return
 	}
-	var form columns.Column
-	for _, f := range forms {
-		form.Text(f)
+	var form, partner, issuer, date columns.Column
+	for _, l := range lookups {
+		form.Text(l.Form)
+		partner.Text(l.Partner)
+		issuer.Text(l.IssuerKey)
+		date.Day(l.Date)
 	}
 	// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say. The subselect hides the array length
 	// from the planner, which would otherwise prefer to plan every execution, at several times the cost of running it.
 	// The branches return only row addresses, because the server sets up every column of every branch for each execution.
 	columns.Queue(b, `
 		select k.place, d.*
-		from unnest((select $1::text[])) with ordinality as k (form, place)
+		from unnest((select $1::text[]), (select $2::text[]), (select $3::text[]), (select $4::date[]))
+			with ordinality as k (form, partner, issuer, day, place)
 		cross join lateral (
 			select `+candidateColumns+`
 			from document where ctid = any (array (
@@ -73,20 +91,23 @@ func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidat
 				union all
 				select ctid from document where cited_number = k.form collate "C"
 				union all
-				select ctid from document where `+isFormerX12+` and `+formerNumber+` = k.form collate "C"))
-			offset 0) d`, &form,
+				select ctid from document where `+isFormerX12+` and `+formerNumber+` = k.form collate "C"
+				union all
+				(select ctid from document where `+isOrphan+` and partner_id = k.partner collate "C"
+					and `+issuerKey+` = left(k.issuer, 100) collate "C" and issue_date >= k.day order by issue_date limit 100)))
+			offset 0) d`, &form, &partner, &issuer, &date,
 	).Query(func(rows pgx.Rows) error {
 		return scanCandidates(rows, func(place int, c *Candidate) { found(place-1, c) })
 	})
 }
 
 const candidateColumns = `partner_id, document_id, test, class, type_code, number, to_char(issue_date::timestamp, 'YYYY-MM-DD'),
-	function_code, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, order_reference, currency,
+	function_code, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, buyer_id, buyer_name, order_reference, currency,
 	payable, tax_inclusive, tax_exclusive, line_count, package_count, detail->'parties', detail->'references',
 	detail->'dates', message_id, message_index, message_sha256, stamp, coalesce(arrived_at, received_at) as received_at,
 	coalesce(erp_key, document_id),
 	lineage_key, superseded_by is null and cancelled_by is null as live, case when ` + isFormerX12 + ` then segments end,
-	coalesce(values_hash, 0) as values_hash`
+	coalesce(values_hash, 0) as values_hash, ` + isOrphan + ` as orphan`
 
 // scanCandidates reads rows that have one column of type T, followed by candidateColumns.
 func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
@@ -98,9 +119,10 @@ func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
 		t := &c.Totals
 		if err := rows.Scan(&first, &c.Partner, &c.ID, &c.Test, &c.Class, &c.TypeCode, &c.Number, orEmpty{&c.IssueDate},
 			&c.Function, &c.MessageType, orEmpty{&c.Issuer.Value}, orEmpty{&c.Issuer.Scheme}, orEmpty{&c.Supplier.ID},
-			orEmpty{&c.Supplier.Name}, orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
+			orEmpty{&c.Supplier.Name}, orEmpty{&c.Buyer.ID}, orEmpty{&c.Buyer.Name},
+			orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
 			&t.TaxExclusive, &c.LineCount, &c.PackageCount, &parties, &references, &dates, &c.MessageID, &c.MessageIndex, &digest, &c.Stamp,
-			&c.Received, &c.Key, &lineage, &c.Live, &segments, &c.ValuesHash); err != nil {
+			&c.Received, &c.Key, &lineage, &c.Live, &segments, &c.ValuesHash, &c.Orphan); err != nil {
 			return err
 		}
 		for _, part := range [...]struct {

@@ -71,20 +71,27 @@ func TestLookupsUseTheirIndexesOnAnEmptyTable(t *testing.T) {
 	documents.QueueCandidates(&b, []string{"1"}, nil)
 	documents.QueuePayableLookup(&b, []int64{1}, nil, nil, nil)
 	documents.QueueUnscreened(&b, []documents.Unscreened{{}}, 1, nil)
+	documents.QueueOfIssuer(&b, "a", "a", 1, nil)
+	documents.QueueIssuers(&b, "a", 1, nil)
+	documents.QueueStamps(&b, "a", 1, nil)
 	run("set enable_seqscan = off; set plan_cache_mode = force_generic_plan")
 	for i, c := range []struct {
 		arguments string
 		indexes   []string
 	}{
-		{"'{1}'", []string{"document_joined_number", "document_split_number", "document_cited_number", "document_former_x12_number"}},
+		{"'{1}', '{a}', '{a}', '{}'", []string{"document_joined_number", "document_split_number", "document_cited_number",
+			"document_former_x12_number", "document_orphan"}},
 		{"'{1}', '{1}'", []string{"document_fingerprint", "supplier_account_digest"}},
 		{"'{a}', '{a}', '{}', '{}', 1", []string{"document_unscreened"}},
+		{"'a', 'a', 1", []string{"document_issuer"}},
+		{"'a', 1", []string{"document_issuer", "document_issuer"}},
+		{"'a', 1", []string{"document_pkey", "document_pkey"}},
 	} {
 		run("prepare lookup as " + b.QueuedQueries[i].SQL)
 		for _, statistics := range []string{"select", "vacuum analyze document, supplier_account"} {
 			run(statistics)
 			plan := run("explain execute lookup (" + c.arguments + ")")
-			indexes := regexp.MustCompile(`\b(document|supplier_account)_(\w+_number|fingerprint|digest|unscreened|pkey|latest)\b`).FindAllString(string(plan), -1)
+			indexes := regexp.MustCompile(`\b(document|supplier_account)_(\w+_number|fingerprint|digest|unscreened|orphan|issuer|pkey|latest)\b`).FindAllString(string(plan), -1)
 			if !slices.Equal(indexes, c.indexes) {
 				t.Errorf("after %q:\n%s", statistics, plan)
 			}

@@ -70,7 +70,7 @@ type Ended struct {
 	ID           uuid.UUID
 	Superseded   bool
 	CancelledBy  *uuid.UUID // ID of the cancelling document or, for an operator's decision, of the drift alert
-	Stamp        string     // stamp of the interchange that cancelled it; empty if there is none or it was not recorded
+	Stamp        string     // stamp of the interchange that replaced or cancelled it; empty if there is none or it was not recorded
 	Cancellation bool
 }
 
@@ -78,7 +78,9 @@ type Ended struct {
 // ids[i].
 func QueueEnded(b *pgx.Batch, partners []string, ids []uuid.UUID, each func(Ended)) {
 	b.Queue(`
-select d.document_id, d.superseded_by is not null, d.cancelled_by, coalesce(d.cancelled_stamp, ''), d.function_code in ('1', '17')
+select d.document_id, d.superseded_by is not null, d.cancelled_by, coalesce(d.cancelled_stamp, (
+    select r.stamp from document r where r.partner_id = d.partner_id and r.document_id = d.superseded_by), ''),
+  d.function_code in ('1', '17')
 from unnest($1::text[], $2::uuid[]) as k (partner_id, document_id)
 join document d on d.partner_id = k.partner_id collate "C" and d.document_id = k.document_id
 where d.superseded_by is not null or d.cancelled_by is not null or d.function_code in ('1', '17')`,

@@ -304,7 +304,8 @@ func TestRevise(t *testing.T) {
 			got[d.ID] = d
 		})
 		send(t, pool, &b)
-		want := map[uuid.UUID]Ended{older.Document.ID: {ID: older.Document.ID, Superseded: true}, newer.Document.ID: {ID: newer.Document.ID, Stamp: "20261103000000/3"}}
+		want := map[uuid.UUID]Ended{older.Document.ID: {ID: older.Document.ID, Superseded: true, Stamp: "20261102000000/2"},
+			newer.Document.ID: {ID: newer.Document.ID, Stamp: "20261103000000/3"}}
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("(-want +got):\n%s", d)
 		}

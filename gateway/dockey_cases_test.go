@@ -107,8 +107,8 @@ func testResendsLeaveOneLiveDocument[R receiver](t *testing.T, start func(*testi
 		suspicion   string
 		changes     string // some of the alert's facets
 	}{
-		{"another vendor's cancellation", "01", nil, "posted original-not-found", "1001=100.00", "", ""},
-		{"another vendor's replacement", "01", []string{"DI*01", "DI*05"}, "posted original-not-found", "1001=100.00 1001=27.00", "", ""},
+		{"another vendor's cancellation, without history", "01", nil, held, "1001=100.00", "unclear-correction", ""},
+		{"another vendor's replacement, without history", "01", []string{"DI*01", "DI*05"}, held, "1001=100.00", "unclear-correction", ""},
 		{"cancellation by a vendor known only by name", "01", []string{"*92*V31", "", "*92*V58", ""}, held, "1001=100.00", "unclear-correction", ""},
 		{"leading zeros", "02", nil, held, "0000815=120.00", "possible-duplicate", "reference"},
 		{"case and punctuation", "02", []string{"+0000815+", "+HF-815+", "+815+", "+hf 815+"}, held, "HF-815=120.00", "possible-duplicate", ""},
@@ -254,11 +254,13 @@ func TestDocumentKeyDoesNotDependOnTheDatabaseOrTheOrder(t *testing.T) {
 		billed("R5", "N2", bill{supplier: "++Delta", total: "7"}), twin.Invoice{Number: "N3", VAT: "DE999999999"}.In("EDIFACT")}
 	keys := func(payloads []string) (list []uuid.UUID) {
 		r := newIdentityRig(t)
+		r.keyOutcome("acme", billed("H1", "H1", bill{supplier: "S8::92++Eta", total: "1"}))
+		r.keyOutcome("acme", billed("H2", "H2", bill{supplier: "S9::92++Theta", total: "2"}))
 		for _, payload := range payloads {
 			r.keyOutcome("acme", payload)
 			list = append(list, r.lastDocumentEvent().Key)
 		}
-		if n := r.count(`select count(distinct erp_key) from document`); n != len(payloads) {
+		if n := r.count(`select count(distinct erp_key) from document where number like 'N%'`); n != len(payloads) {
 			t.Fatalf("%d keys for %d documents", n, len(payloads))
 		}
 		return list
@@ -297,6 +299,7 @@ func TestVendorsKnownOnlyByNameKeepTheirOwnRevisions(t *testing.T) {
 }
 
 func testVendorsKnownOnlyByNameKeepTheirOwnRevisions(t *testing.T, r receiver) {
+	r.keyOutcome("acme", billed("H", "N2", bill{supplier: "++Beta", total: "1"}))
 	for i, step := range []struct {
 		sent       bill
 		want, live string
@@ -307,7 +310,7 @@ func testVendorsKnownOnlyByNameKeepTheirOwnRevisions(t *testing.T, r receiver) {
 		{bill{supplier: "++Beta", total: "8", function: "5", sent: "261129:1200"}, "posted", "N1=100.00 N1=8"},
 		{bill{supplier: "++Alpha", function: "1", sent: "261129:1100"}, "posted", "N1=8"},
 	} {
-		if got := r.keyOutcome("acme", billed(fmt.Sprint("R", i), "N1", step.sent)); got != step.want || r.liveDocuments() != step.live {
+		if got := r.keyOutcome("acme", billed(fmt.Sprint("R", i), "N1", step.sent)); got != step.want || r.liveDocuments() != step.live+" N2=1" {
 			t.Errorf("step %d: %q with %q live", i+1, got, r.liveDocuments())
 		}
 	}
@@ -335,7 +338,7 @@ func testCorrectionUnderAnotherNumber[R receiver](t *testing.T, start func(*test
 		"original is resent":         {[]string{original, replacement, billed("R3", "A", bill{sent: "261129:1200"})}, "held document-held", "B=7"},
 		"replacement is resent":      {[]string{original, replacement, strings.ReplaceAll(replacement, "R2'", "R3'")}, "absorbed", "B=7"},
 		"replacement is cancelled":   {[]string{original, replacement, billed("R3", "B", bill{function: "1", total: "7", sent: "261129:1200"})}, "posted", ""},
-		"second replacement":         {[]string{original, replacement, citing("R3", "C", "A", bill{function: "5", total: "8", sent: "261129:1200"})}, "held document-held", "B=7"},
+		"second replacement":         {[]string{original, replacement, citing("R3", "C", "A", bill{function: "5", total: "8", sent: "261129:1200"})}, "posted", "C=8"},
 		"corrected invoice":          {[]string{original, citing("R2", "B", "A", bill{kind: "384", total: "7"})}, "held document-held", "A=100.00"},
 		"credit note":                {[]string{original, citing("R2", "B", "A", bill{kind: "381"})}, "posted", "A=100.00 B=100.00"},
 		"cites a prepayment invoice": {[]string{billed("R1", "A", bill{kind: "386"}), replacement}, "held document-held", "A=100.00"},
@@ -390,7 +393,8 @@ func TestAnotherPartnersDocumentOnlyHolds(t *testing.T) {
 		{"truncated name", bill{supplier: "++Tarnbrook Paper and Packaging Suppl"}, bill{supplier: gln + "++Tarnbrook Paper and Packaging Supplies"}, true},
 		{"same order and total", bill{order: "PO-1"}, bill{supplier: gln, order: "PO-1"}, true},
 		{"no supplier", bill{supplier: "-"}, bill{supplier: "-"}, false},
-		{"self-assigned identifiers", bill{supplier: "1::91"}, bill{supplier: "1::91"}, false},
+		{"self-assigned identifiers", bill{supplier: "1::91"}, bill{supplier: "1::91"}, true},
+		{"self-assigned identifiers, other total", bill{supplier: "1::91"}, bill{supplier: "1::91", total: "7"}, false},
 		{"identifiers that cannot be compared", bill{}, bill{supplier: gln}, true},
 		{"identifiers that cannot be compared, other total", bill{}, bill{supplier: gln, total: "7"}, false},
 	} {

@@ -104,17 +104,17 @@ func testFactsDecideAcrossFormats(t *testing.T, r receiver) {
 		{"total, no identifier in common", v{Name: "-"}, v{Total: "151.00"}, heldCritical},
 		{"another VAT identifier", v{VAT: "DE111111111"}, v{}, heldCritical},
 		{"no identifier in common", v{Name: "-", Account: "-"}, v{}, heldHigh},
-		{"another name, same account", v{Name: "Other"}, v{}, heldHigh},
+		{"another name, same account", v{Name: "Other"}, v{}, heldCritical},
 		{"only the names can be compared", v{Name: "Other", Account: "-"}, v{}, heldHigh},
 		{"another supplier", v{VAT: "DE111111111", Name: "Other", Account: otherAccount}, v{}, heldHigh},
 		{"another supplier for one order", v{VAT: "DE111111111", Name: "Other", Order: "7"}, v{Order: "7"}, heldCritical},
 		{"order", v{Order: "PO-1"}, v{Order: "PO-2"}, heldHigh},
+		{"another name and total, same account", v{Name: "Other", Lines: "7", Total: "7"}, v{}, heldCritical},
 		{"another name and day", v{Name: "Other"}, v{Date: "2026-11-20"}, heldCritical},
 		{"date", v{}, v{Date: "2026-11-20"}, heldHigh},
 		{"date, GLN as electronic address", v{Name: "Other"}, v{Date: "2026-11-20", Endpoint: gln}, heldHigh},
 
 		{"invoice and its credit note", v{}, v{Type: "381"}, "posted"},
-		{"another name and total", v{Name: "Other", Lines: "7", Total: "7"}, v{}, "posted"},
 		{"another year and total", v{Lines: "7", Total: "7"}, v{Date: "2025-11-27"}, "posted"},
 	} {
 		for order := range 2 {

@@ -145,7 +145,7 @@ func testSecondDocumentWithTheSameNumber(t *testing.T, r receiver) {
 		{"type 384 as an original", bill{}, bill{kind: "384", total: "150", sent: later}, held, 1},
 		{"replacement half a year later", bill{}, bill{function: "5", date: "20260630:102", sent: later}, held, 1},
 		{"replacement under another identifier", bill{}, bill{function: "5", supplier: "S1", total: "150", sent: later}, held, 1},
-		{"original after its replacement", bill{function: "5", date: january, sent: later}, bill{}, held, 1},
+		{"original after its replacement", bill{function: "5", date: january, total: "31", sent: later}, bill{total: "31"}, held, 1},
 		{"replacement a year later", bill{}, bill{function: "5", date: "20261230:102", sent: later}, held, 1},
 		{"replacement a year later that names its original", bill{},
 			bill{function: "5", date: "20261230:102", original: "20251230", sent: later}, posted, 1},
@@ -157,12 +157,12 @@ func testSecondDocumentWithTheSameNumber(t *testing.T, r receiver) {
 		{"cancellation by a supplier of another name", bill{supplier: "++Alpha"}, bill{supplier: "++Beta", function: "1", total: "7", sent: later}, held, 1},
 		{"replacement with another account", bill{supplier: "S1::92'FII+RB+DE11"}, bill{supplier: "S1::92'FII+RB+DE22", function: "5", sent: later}, held, 1},
 		{"replacement with the same account", bill{supplier: "S1::92'FII+RB+DE11"}, bill{supplier: "S1::92'FII+RB+DE11", function: "5", sent: later}, posted, 1},
-		{"cancellation of a credit note", bill{}, bill{kind: "381", function: "1", sent: later}, "posted original-not-found", 1},
+		{"cancellation as a credit note", bill{}, bill{kind: "381", function: "1", sent: later}, held, 1},
 		{"copy from another supplier", bill{}, bill{function: "7", supplier: "S2::92", total: "7"}, "posted original-not-found", 2},
 
 		{"cancellation in the same minute", bill{}, bill{function: "1"}, posted, 0},
 		{"replacement with an older envelope", bill{}, bill{function: "5", total: "150", sent: earlier}, held, 1},
-		{"second cancellation", bill{function: "1"}, bill{function: "1", total: "0", sent: later}, "posted correction-without-effect", 0},
+		{"second cancellation", bill{function: "1", total: "32"}, bill{function: "1", total: "0", sent: later}, "posted correction-without-effect", 0},
 
 		{"replacement by another sender's supplier 1", bill{supplier: "1::91++Alpha"},
 			bill{supplier: "1::91++Beta", function: "5", sender: hubB, sent: later}, held, 1},

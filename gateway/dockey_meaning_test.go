@@ -72,7 +72,7 @@ func testCodesDecideTheOutcome[R receiver](t *testing.T, start func(*testing.T) 
 		{"self-billed correction", "x01", []string{">393<", ">389<", ">472<", ">471<"}, held, "*"},
 		{"self-billed factored correction", "x01", []string{">393<", ">501<", ">472<", ">473<"}, held, "*"},
 		{"own sale", "x06", nil, "posted", "not_payable"},
-		{"two customers self-bill one number", "x08", nil, "posted", "not_payable"},
+		{"two customers self-bill one number, without history", "x08", nil, held, "*"},
 		{"one customer self-bills a number twice", "x08", []string{"9520009000012", "9520008000013", "DE999000555", "DE999000823"}, held, "*"},
 		{"UBL group lines", "x09", nil, "posted", "debit"},
 		{"negative correction", "x10", nil, held, "*"},

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/testkit/manual"
 )
@@ -21,6 +22,7 @@ func TestOutcomesDoc(t *testing.T) {
 		"interchanges": interchangesDoc(),
 		"transports":   transportsDoc(),
 		"documents":    documentsDoc(),
+		"suppliers":    suppliersDoc(),
 		"responses":    responsesDoc(),
 		"decisions":    decisionsDoc(),
 		"reasons":      reasonsDoc(),
@@ -56,6 +58,19 @@ func documentsDoc() string {
 		for _, r := range table.Rules {
 			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", r.Name, r.When, r.Action)
 		}
+	}
+	return b.String()
+}
+
+func suppliersDoc() string {
+	var b strings.Builder
+	b.WriteString("| Reason | Condition | Suppliers |\n|---|---|---|\n")
+	for _, r := range identity.SupplierReasons() {
+		verdict := "Possibly one"
+		if r.Two {
+			verdict = "Two"
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", r.Name, r.When, verdict)
 	}
 	return b.String()
 }

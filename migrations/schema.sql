@@ -2950,6 +2950,12 @@ END), 140) COLLATE "C")), '[^A-Z0-9]+'::text, ''::text, 'g'::text), '(?<![0-9])0
 
 CREATE INDEX document_issued_apart ON public.document USING btree (partner_id, issue_date, document_id) WHERE (((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) < '-1'::integer) OR ((((received_at AT TIME ZONE 'UTC'::text))::date - issue_date) > 4));
 
+CREATE INDEX document_issuer ON public.document USING btree (partner_id, "left"(COALESCE(
+CASE
+    WHEN (class = ANY (ARRAY['order'::text, 'order_change'::text])) THEN COALESCE(NULLIF(buyer_id, ''::text), NULLIF(buyer_name, ''::text))
+    ELSE COALESCE(NULLIF(supplier_id, ''::text), NULLIF(supplier_name, ''::text))
+END, issuer_id, ''::text), 100) COLLATE "C", document_id);
+
 CREATE INDEX document_joined_number ON public.document USING btree (COALESCE(NULLIF(regexp_replace(regexp_replace(upper(number), '[^A-Z0-9]+'::text, ''::text, 'g'::text), '(?<![0-9])0+'::text, ''::text, 'g'::text), ''::text), '0'::text));
 
 CREATE INDEX document_key_imported ON public.document_key USING btree (partner_id, document_key) WHERE imported;
@@ -2973,6 +2979,12 @@ CREATE INDEX document_order ON public.document USING btree (partner_id, order_re
 CREATE INDEX document_order_key ON public.document USING btree (partner_id, regexp_replace(upper((order_reference COLLATE "C")), '[^A-Z1-9]+'::text, ''::text, 'g'::text)) WHERE (octet_length(order_reference) <= 140);
 
 CREATE INDEX document_order_partner ON public.document USING btree (partner_id) WHERE ((class = 'order'::text) AND (NOT test));
+
+CREATE INDEX document_orphan ON public.document USING btree (partner_id, "left"(COALESCE(
+CASE
+    WHEN (class = ANY (ARRAY['order'::text, 'order_change'::text])) THEN COALESCE(NULLIF(buyer_id, ''::text), NULLIF(buyer_name, ''::text))
+    ELSE COALESCE(NULLIF(supplier_id, ''::text), NULLIF(supplier_name, ''::text))
+END, issuer_id, ''::text), 100) COLLATE "C", issue_date) WHERE ((function_code = ANY (ARRAY['1'::text, '5'::text, '17'::text, '18'::text])) AND (supersedes IS NULL));
 
 CREATE INDEX document_package_batches ON public.document_package USING gin ((((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)))) WHERE (((jsonb_path_query_array(rest, '$."batches"[*]."number"'::jsonpath) || jsonb_path_query_array(rest, '$."references"[*]?(@."role" == "batch")."number"'::jsonpath)) || jsonb_path_query_array(rest, '$.*[*]?(@."scheme" == "BX" || @."scheme" == "NB")."value"'::jsonpath)) <> '[]'::jsonb);
 

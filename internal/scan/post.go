@@ -28,6 +28,10 @@ const (
 	batchSize = 10_000
 )
 
+// established is the history with which documents are compared. A scan reports likely repeats, so unlike the gateway it does
+// not suspect a document only because its supplier is new.
+var established = identity.History{Suppliers: identity.ManySuppliers, BothKnown: true}
+
 var keySeed = maphash.MakeSeed()
 
 func keyOf(text string) int64 { return int64(maphash.String(keySeed, text)) }
@@ -187,7 +191,8 @@ func (s *scan) decide(cluster []*item) {
 		version := [2][32]byte{x.key, x.content}
 		switch twin := held[version]; {
 		case d.Action.Posts():
-			x.posted = &posting.Document{Partner: m.Partner, ID: m.ID, Facts: m.Facts, Stamp: m.Stamp, Lineage: d.Under}
+			x.posted = &posting.Document{Partner: m.Partner, ID: m.ID, Facts: m.Facts, Stamp: m.Stamp, Lineage: d.Under,
+				Orphan: d.PostsOrphan(&m)}
 			for _, key := range keys {
 				posted[key] = append(posted[key], i)
 			}
@@ -226,7 +231,7 @@ func (s *scan) candidates(x *item, cluster []*item, posted map[int64][]int, keys
 	}
 	for _, n := range distinct(found) {
 		c, scope := cluster[n], scopeOf(cluster[n], x)
-		list = append(list, memory.Candidate(c.posted, scope, identity.Compare(c.facts, x.facts, scope)))
+		list = append(list, memory.Candidate(c.posted, scope, established.Compare(c.facts, x.facts, scope)))
 	}
 	return list
 }

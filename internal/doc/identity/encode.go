@@ -38,7 +38,7 @@ func (f *Facts) fields(c *codec) {
 	content, undated := string(f.Content[:]), string(f.Undated[:])
 	c.texts(&content, &undated, &f.Class, &f.TypeCode, &f.Number, &f.Date, (*string)(&f.Format), &f.Sender, &f.Sent, &f.Cut,
 		&f.messageType, &f.currency, &f.due, &f.gross, &f.net, &f.order, &f.deliveries, &f.period, &f.release, &f.shipTo,
-		&f.address, &f.issued, &f.OrderReference)
+		&f.address, &f.issued, &f.OrderReference, &f.IssuerKey)
 	if c.reading {
 		f.Test, f.byContent, f.Revision = test == 1, byContent == 1, documents.Revision(revision)
 		f.stage = msgtype.Stage(stage)

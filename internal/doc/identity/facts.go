@@ -22,6 +22,7 @@ type Facts struct {
 	Format                        documents.Format
 	Revision                      documents.Revision
 	LineCount                     int
+	IssuerKey                     string // see IssuerKeyOf
 
 	// Content and Undated are the content digests of the message, with and without its number and header dates. They
 	// are zero if unknown, as in a document that was read from the database.
@@ -37,6 +38,9 @@ type Facts struct {
 	Cut         string // the part of the number before a separator, where earlier releases cut it
 	SharedOrder bool   // many suppliers cite the order in its header, as they do a cost centre
 	Unverified  bool   // the document may have been mapped by older rules, and its payload cannot be read again
+
+	// Follows has the numbers of the documents for which the messages that this correction cites were held.
+	Follows []string
 
 	messageType, currency     string
 	issued                    string        // see issuedOf
@@ -78,7 +82,8 @@ type body struct {
 	lines                 []line
 	counted               []line // the lines of an invoice that count towards its totals
 	statement             statement
-	paymentText           string // see paymentTextOf
+	paymentText           string   // see paymentTextOf
+	mentions              []string // of a correction; see mentionsOf
 
 	shipment *shipment.Shipment // nil unless the document is a despatch advice
 	addition bool               // its function says that it adds to an earlier message
@@ -99,7 +104,8 @@ func Summarise(d *documents.Document) *Facts {
 		Content: d.GuardContent(), Undated: d.ContentWithoutNumberAndDate(), currency: compact(d.Currency),
 		supplier: partyOf(d, class.Issuers...), issuer: partyOf(d, "issuer"), payee: partyOf(d, "payee"),
 		due: plain(d.Totals.Payable), gross: plain(d.Totals.TaxInclusive), net: plain(d.Totals.TaxExclusive),
-		order: reference(d.OrderReference), period: periodOf(d), issued: issuedOf(d), OrderReference: d.OrderReference}
+		order: reference(d.OrderReference), period: periodOf(d), issued: issuedOf(d), OrderReference: d.OrderReference,
+		IssuerKey: IssuerKeyOf(d)}
 	f.messageType, _, _ = strings.Cut(d.MessageType, " ")
 	if f.byContent = d.KeyedByContent(); d.Class == msgtype.Generic {
 		f.order = "" // it serves only to find the document
@@ -135,16 +141,13 @@ func Summarise(d *documents.Document) *Facts {
 	return f
 }
 
-// cite records a reference to an original. A document that cites its own number has no other original.
+// cite records a reference that may name the original.
 func (f *Facts) cite(r documents.Reference) {
 	c := citation{number: r.Number}
 	for _, date := range r.Dates {
 		c.date = cmp.Or(c.date, date.Day())
 	}
-	switch {
-	case c.number == f.Number:
-		f.cites = []citation{c}
-	case !f.citesExactly(f.Number) && len(f.cites) < maxCitations:
+	if len(f.cites) < maxCitations {
 		f.cites = append(f.cites, c)
 	}
 }
@@ -159,6 +162,9 @@ func Of(d *documents.Document) *Facts {
 		b.addition = d.Function == "2" // UNTDID 1225
 	}
 	b.counted = countedOf(b.lines)
+	if f.IsCorrection() {
+		b.mentions = mentionsOf(d)
+	}
 	if msgtype.ClassOf(d.Class).FromBuyer() {
 		b.buyer = partyOf(d, "supplier")
 	}
@@ -195,9 +201,12 @@ func (f *Facts) Corrects() bool {
 	return f.Revision == documents.RevisionReplace || f.Revision == documents.RevisionCancel
 }
 
+// IsCorrection reports whether the document is marked as a replacement, a cancellation or a corrected invoice.
+func (f *Facts) IsCorrection() bool { return f.Corrects() || documents.IsCorrectedInvoice(f.TypeCode) }
+
 // refersBack reports whether the document claims to change an earlier one, in whole or in part.
 func (f *Facts) refersBack() bool {
-	return f.Corrects() || f.Revision == documents.RevisionPartial || documents.IsCorrectedInvoice(f.TypeCode)
+	return f.IsCorrection() || f.Revision == documents.RevisionPartial
 }
 
 func (f *Facts) citesExactly(number string) bool {

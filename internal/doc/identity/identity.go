@@ -47,7 +47,18 @@ type Reason struct{ Code, Text string }
 type Result struct {
 	Verdict    Verdict
 	Reasons    []Reason // empty if the later document repeats the earlier one
+	Near       bool     // the issue dates are close enough for two versions of one document
 	OtherGoods bool     // the totals, lines or references differ; not set for a Different pair
+
+	// Supplier says why the documents count as those of one supplier or of two. It is nil if that did not matter.
+	Supplier *SupplierReason
+
+	// These fields are set if a correction links documents with different numbers.
+	Cites      bool // the later document cites the earlier one, or both cite the same original
+	CitedBy    bool // the earlier document cites the later one
+	Outdated   bool // it does, and would have corrected the later one without review
+	Sibling    bool // both cite one original, and the later would correct the earlier one if it had its number
+	ByLikeness bool // no number links them, so the verdict holds only while the correction has no other original
 
 	// These fields are set for despatch advices.
 	SharesGoods bool // both announce the same package, or the same goods on a delivery note
@@ -76,6 +87,7 @@ const (
 	Completion   Suspicion = "completion"         // the full form of a document that was posted without lines
 	Correction   Suspicion = "unclear-correction" // a correction that cannot safely be applied
 	PaymentMoved Suspicion = "payment-changed"    // a correction with another payee or bank account
+	Unnamed      Suspicion = "possible-original"  // a correction and a document that could be its original
 
 	RepeatedShipment Suspicion = "repeated-shipment" // a despatch advice for goods that another one announces
 )
@@ -86,17 +98,23 @@ const (
 	sameYearDays = 270 // within one calendar year, a number is not reused sooner
 )
 
-// Compare returns the relation of a later document to an earlier one.
+// Compare returns the relation of a later document to an earlier one, if nothing else is known about their suppliers.
 //
 // Either document may be a summary; see [Summarise]. A Different verdict on summaries also holds for the whole
 // documents, so the caller needs to load only the other pairs.
 func Compare(earlier, later *Facts, scope Scope) Result {
-	return (&pair{e: earlier, l: later, scope: scope}).compare()
+	return History{}.Compare(earlier, later, scope)
 }
 
-// CompareHeaders is like Compare for a caller that has only summaries, and will not load the whole documents.
+// Compare is like the function [Compare], and also takes the history into account.
+func (h History) Compare(earlier, later *Facts, scope Scope) Result {
+	return (&pair{e: earlier, l: later, scope: scope, history: h}).compare()
+}
+
+// CompareHeaders is like Compare for a caller that has only summaries and posts nothing. It assumes that a partner may
+// send for any number of suppliers.
 func CompareHeaders(earlier, later *Facts, scope Scope) Result {
-	return (&pair{e: earlier, l: later, scope: scope, onlyHeaders: true}).compare()
+	return (&pair{e: earlier, l: later, scope: scope, history: History{Suppliers: ManySuppliers}, onlyHeaders: true}).compare()
 }
 
 func (p *pair) compare() Result {
@@ -106,16 +124,20 @@ func (p *pair) compare() Result {
 		return different("other-kind", "The documents are of different kinds.")
 	}
 	p.link, p.supplier = p.numberLink(), p.supplierRelation()
+	r := p.byNumber()
 	if earlier.Class == msgtype.Despatch && later.Class == msgtype.Despatch {
-		return p.withVersion(p.withShipment(p.byNumber()))
+		r = p.withShipment(r)
 	}
-	return p.withVersion(p.byNumber())
+	r = p.withCorrection(p.withVersion(r))
+	r.Supplier = p.reason
+	r.Near = p.near()
+	return r
 }
 
 // withVersion sets OneDocument.
 func (p *pair) withVersion(r Result) Result {
 	r.OneDocument = r.Verdict == Same || r.Verdict == Suspect && r.SameSupplier && !r.ByShipment && !r.Continues &&
-		p.link != respelled && p.e.Whole() && p.l.Whole() && p.references() != differ && p.items() != differ
+		p.link != respelled && p.whole() && p.references() != differ && p.items() != differ
 	return r
 }
 
@@ -154,9 +176,13 @@ type pair struct {
 	days     int // between the issue dates; 0 if either is unknown
 	link     link
 	supplier evidence
+	history  History
+	reason   *SupplierReason // set by twoSuppliers
 
 	onlyHeaders bool // see CompareHeaders
 }
+
+func (p *pair) whole() bool { return p.e.Whole() && p.l.Whole() }
 
 func (p *pair) sameKind() bool {
 	e, l := p.e, p.l
@@ -189,16 +215,11 @@ func (p *pair) difference() (Result, bool) {
 	switch {
 	case p.link == unlinked:
 		return different("other-number", "The numbers differ."), true
-	case p.scope == OtherPartner && !p.showsOneSupplier():
-		return different("other-partner", "Nothing shows that the two partners sent for the same supplier."), true
 	case p.oppositeEffects():
 		return different("other-effect", "One is a debit, a credit or not payable, and the other is not."), true
-	case p.otherSupplier():
-		return different("other-supplier", "The "+l.issuerWord()+"s differ."), true
 	case e.release != l.release && e.Class == l.Class && !l.refersBack():
 		return different("other-release", "The documents are different releases of one order."), true
 	case l.refersBack() || p.link > respelled: // a correction is never a new use of the number
-		return Result{}, false
 	case e.is(msgtype.DebitNote) != l.is(msgtype.DebitNote) && p.totals() == differ:
 		return different("debit-note", "One is a debit note for another amount."), true
 	case docnumber.Regrouped(e.Number, l.Number) && (p.days > nearDays || p.totals() == differ || p.references() == differ):
@@ -206,23 +227,10 @@ func (p *pair) difference() (Result, bool) {
 	case p.reused():
 		return different("number-reused", "The number was used again much later."), true
 	}
-	return Result{}, false
-}
-
-// showsOneSupplier reports whether there is evidence of the same supplier that also holds across partners. Weaker
-// evidence than an identifier needs the same total as well. An order is placed with only one supplier.
-// Suppliers that cannot be compared may be one if everything else is equal, or if one document may be a version of the other.
-func (p *pair) showsOneSupplier() bool {
-	e, l := p.e, p.l
-	switch {
-	case p.supplier.proven:
-		return true
-	case p.supplier.relation == unknownParty && (p.equalOnOneDay() || p.mayBeChangedCopy()):
-		return true
-	case p.supplier.relation == otherParty || p.totals() != agree:
-		return false
+	if p.twoSuppliers() {
+		return different("other-supplier", "The "+l.issuerWord()+"s differ."), true
 	}
-	return p.headerOrders() == agree || overlap(e.accounts, l.accounts) || truncated(e.supplier.name, l.supplier.name)
+	return Result{}, false
 }
 
 // oppositeEffects reports whether one document is, say, a credit and the other a debit. An invoice with a negative
@@ -234,20 +242,6 @@ func (p *pair) oppositeEffects() bool {
 	}
 	correction := p.l.refersBack() || p.e.refersBack()
 	return !correction || msgtype.EffectOf(p.e.TypeCode) != msgtype.EffectOf(p.l.TypeCode)
-}
-
-// otherSupplier reports whether the suppliers differ, and nothing suggests that one document changed its supplier.
-func (p *pair) otherSupplier() bool {
-	switch {
-	case p.supplier.relation > unknownParty, p.mayHaveChangedIssuer():
-		return false
-	case p.supplier.relation == unknownParty:
-		return p.scope != OtherPartner && !p.l.refersBack() && p.otherBusiness()
-	case p.supplier.relation == otherParty:
-		return p.near() || p.totals() != agree || p.headerOrders() != agree
-	}
-	showsOtherBusiness := p.scope != OtherPartner || p.otherGoods() // mayHaveChangedIssuer has judged that of one partner
-	return p.days > nearDays || p.l.Class == msgtype.Generic || !p.l.refersBack() && showsOtherBusiness
 }
 
 // reused reports whether the number was used again for a later document.
@@ -296,6 +290,8 @@ func (p *pair) corrects() bool {
 	switch date := l.citedDate(e.Number); {
 	case p.link == cites && e.TypeCode != l.TypeCode && !documents.IsCorrectedInvoice(l.TypeCode):
 		return false // a final invoice also cites its prepayment invoices
+	case p.link == cites && l.citesExactly(l.Number) && p.items() != agree:
+		return false // its original may have its own number, and the other citation be that of a prepayment invoice
 	case p.link != identical && (p.link != cites || !l.citesExactly(e.Number)):
 		return false
 	case date != "" && e.Date != "" && !e.refersBack():
@@ -370,7 +366,7 @@ func (p *pair) totals() outcome {
 // references compares the order, the deliveries and the billing period. One difference outweighs any agreement.
 func (p *pair) references() outcome {
 	e, l := p.e, p.l
-	all := [...]outcome{compareText(e.order, l.order), compareText(e.deliveries, l.deliveries), compareText(e.period, l.period)}
+	all := [...]outcome{compareOrders(e.order, l.order), compareText(e.deliveries, l.deliveries), compareText(e.period, l.period)}
 	return slices.Max(all[:])
 }
 

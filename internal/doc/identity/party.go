@@ -108,6 +108,7 @@ type evidence struct {
 	relation relation
 	by       string // the kind of value that agrees
 	proven   bool   // that value also identifies the party across partners
+	shared   bool   // the names or the VAT identifiers are equal, whatever else differs
 
 	anonymous bool // neither document names a party, so the senders were compared
 	indirect  bool // anonymous, or a warehouse or payee takes the place of the supplier
@@ -123,7 +124,9 @@ func relate(a, b *party, sameSender bool) evidence {
 	}
 	global := id == agree && (a.global() || b.global())
 	listed := id == agree && a.scheme == buyerAssigned && b.scheme == buyerAssigned
-	grade := func(r relation, by string) evidence { return evidence{relation: r, by: by, proven: r >= likelySame} }
+	grade := func(r relation, by string) evidence {
+		return evidence{relation: r, by: by, proven: r >= likelySame, shared: vat == agree || name == agree}
+	}
 	switch {
 	case vat == agree && id == differ && name == differ: // two members of a VAT group
 		return grade(likelyOther, "")

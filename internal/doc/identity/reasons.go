@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/documents"
 )
 
 func (p *pair) suspicion() Suspicion {
@@ -25,6 +26,15 @@ func (p *pair) suspicion() Suspicion {
 		return Duplicate
 	}
 	return Changed
+}
+
+// mayShareNumber reports whether only their suppliers could tell two documents apart, as with the fees of franchisees.
+func (p *pair) mayShareNumber() bool {
+	suppliersMayDiffer := p.supplier.named && p.reason != nil && !p.reason.Final
+	sameNumber := p.link == identical || p.link == respelled
+	equalGoods := p.whole() && p.amounts() == agree && !p.otherGoods() && !p.sameDelivery()
+	return suppliersMayDiffer && sameNumber && equalGoods && p.l.Revision == documents.RevisionOriginal &&
+		(p.days == 0 || p.history.Suppliers >= ManySuppliers || p.scope == OtherPartner)
 }
 
 // agreements returns what the documents have in common.
@@ -62,6 +72,9 @@ func (p *pair) doubts(changes []compare.Change) (list []Reason) {
 	add(p.supplier.relation == unknownParty, "supplier-unknown", "The %ss have no identifier or name that can be compared.", l.issuerWord())
 	add(p.supplier.relation == likelySame, "supplier-unclear", "The %ss are not identified in the same way.", l.issuerWord())
 	add(p.supplier.relation <= likelyOther, "supplier-differs", "The %ss differ, but that alone does not show that the documents do.", l.issuerWord())
+	if p.reason != nil && p.supplier.relation < likelySame {
+		list = append(list, Reason{p.reason.Name, p.reason.When})
+	}
 	add(p.supplier.indirect && l.Corrects(), "supplier-missing", "Neither document names its %s.", l.issuerWord())
 	add(l.Corrects() && p.contradictsOriginal(), "other-goods", "This correction seems to be about other goods than the earlier document.")
 	add(!l.Numbered(), "unmapped", "Its type is not mapped, so only its control reference or its values link it to the earlier "+

@@ -151,7 +151,7 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 	onlyNotes := len(shipment.Notes(keys)) == len(keys)
 	// Under another number, only an order or a warehouse suggests that the suppliers are one.
 	mayBeOneSupplier := !e.Whole() || !l.Whole() || p.link != unlinked || sameOrder || s.warehouse
-	if mayBeOneSupplier && p.mayHaveChangedIssuer() || s.warehouse && p.scope != OtherPartner && !onlyNotes {
+	if p.scope != OtherPartner && (s.warehouse && !onlyNotes || mayBeOneSupplier && !p.twoSuppliers()) {
 		return keys
 	}
 	return nil

@@ -1,10 +1,6 @@
 package identity
 
-import (
-	"slices"
-
-	"github.com/edigw/edigw/documents"
-)
+import "github.com/edigw/edigw/documents"
 
 // SameSupplier reports whether two documents of one partner have the same issuer. known is false if they state nothing
 // that can be compared.
@@ -28,19 +24,3 @@ func (f *Facts) Accounts() []string { return f.accounts }
 
 // Payee returns the name or identifier of a payee that the document names, or "".
 func (f *Facts) Payee() string { return f.payee.label }
-
-// HaveManySuppliers reports whether at least three of the documents name suppliers that differ from each other. Two may be
-// one supplier before and after a correction.
-func HaveManySuppliers(list []*Facts) bool {
-	var distinct []*Facts
-	for _, f := range list {
-		mayBeSame := func(known *Facts) bool { return relate(&known.supplier, &f.supplier, true).relation > likelyOther }
-		if f.supplier.empty() || slices.ContainsFunc(distinct, mayBeSame) {
-			continue
-		}
-		if distinct = append(distinct, f); len(distinct) == 3 {
-			return true
-		}
-	}
-	return false
-}

@@ -71,19 +71,23 @@ type Message struct {
 	Index       int    // in the interchange, counted from 0
 	Stamp       string // orders revisions; see model.Stamp
 	References  References
+	Counting    Counting
 	Arrived     time.Time // zero unless it was stored earlier
 	Facts       *identity.Facts
 }
 
-// AbsorbedBy reports whether l was imported or already has the message's content. A document that was replaced or
-// cancelled cannot back the acknowledgement of a newer message, so it absorbs only a copy, or a message whose envelope is
-// newer neither by time nor by control reference.
+// AbsorbedBy reports whether l was imported or already has the message's content. A document that was replaced or cancelled
+// cannot back the acknowledgement of a later message. It absorbs only a copy, or a message that was sent before the one that
+// ended it. A cancellation is never absorbed while that would leave its document live.
 func (m *Message) AbsorbedBy(l *lineage.Lineage) bool {
 	i, known := l.Find(m.Facts.Content)
 	if l.Imported || known && l.InForce(i) {
 		return true
 	}
-	return known && (!m.envelopeOrder(lastSent(l)).saysNewer() || m.isCopy())
+	if _, live := l.Standing(); m.cancels() {
+		return known && !live
+	}
+	return known && (m.isCopy() || m.sentBefore(l.Ends[l.Documents[i]].Stamp))
 }
 
 func (m *Message) cancels() bool { return m.Facts.Revision == model.RevisionCancel }
@@ -107,6 +111,7 @@ type Document struct {
 	WasLive     bool             // its state, if Lineage is nil
 	Booked      string           // the status with which the ERP has it in its books, if any
 	Uncommitted bool             // the current transaction posts it
+	Orphan      bool             // it is a correction that found no original
 }
 
 // Live reports whether the document is neither replaced, cancelled nor itself a cancellation.

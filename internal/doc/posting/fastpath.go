@@ -6,7 +6,8 @@ import (
 )
 
 // MayRelate is the condition of the fast path. It reports, from two summaries, whether [Decide] has to consider a stored
-// document. It is false for the common harmless cases: a number that another supplier has, or that was used a year ago.
+// document. It is false for the common harmless cases: a number that another partner's supplier has, or
+// that was used a year ago.
 func MayRelate(stored, message *identity.Facts, scope identity.Scope) bool {
 	return MayBeMisread(stored, message, scope) || identity.Compare(stored, message, scope).Verdict != identity.Different
 }

@@ -27,7 +27,7 @@ const late = "20250101000000/1/0"
 // invoice describes a message. The zero value is partner acme's original EDIFACT invoice 815 for 100.
 type invoice struct {
 	partner, number, function, total, account, stamp string
-	date, cites                                      string
+	date, cites, item                                string
 	ubl, summary, creditNote, otherSupplier          bool
 	amend                                            func(*posting.Evidence)
 }
@@ -42,6 +42,7 @@ func (v invoice) message() postingtest.Message {
 	if v.otherSupplier {
 		supplier.Name = "Bolt"
 		supplier.ID.Value = "9520420000011"
+		supplier.Accounts[0].Account = cmp.Or(v.account, "DE89370400440532013000")
 	}
 	d := &model.Document{Class: model.ClassInvoice, MessageType: "INVOIC", TypeCode: "380", Number: cmp.Or(v.number, "815"),
 		Function: cmp.Or(v.function, "9"), IssueDate: cmp.Or(v.date, "2026-01-05"), Currency: "EUR", Issuer: supplier.ID,
@@ -56,9 +57,9 @@ func (v invoice) message() postingtest.Message {
 		d.TypeCode = "381"
 	}
 	if !v.summary {
-		d.Lines = []model.Line{{GTIN: "11", NetAmount: total}}
+		d.Lines = []model.Line{{GTIN: cmp.Or(v.item, "11"), NetAmount: total}}
 	}
-	undated := fmt.Appendln(nil, v.total, v.account, v.ubl, v.summary, v.creditNote, v.cites, v.otherSupplier,
+	undated := fmt.Appendln(nil, v.total, v.account, v.ubl, v.summary, v.creditNote, v.cites, v.item, v.otherSupplier,
 		v.function == cancellation, v.function == replacement)
 	model.SetDigests(d, sha256.Sum256(append(undated, d.Number+v.date...)), sha256.Sum256(undated))
 	m := postingtest.From(cmp.Or(v.partner, "acme"), d)

@@ -51,6 +51,8 @@ func assess(e *Evidence) *situation {
 			s.related = append(s.related, c)
 		}
 	}
+	s.narrowOriginals()
+	s.adoptSiblings()
 	s.replacesShown = e.Operator != nil && e.Operator.Held != nil && e.Operator.Replace && !s.repeatsLiveDocument()
 	slices.SortStableFunc(s.related, func(a, b Candidate) int { return slices.Compare(s.rank(b), s.rank(a)) })
 	s.match = s.bestMatch()

@@ -24,6 +24,7 @@ const (
 	NoteAccountIgnored
 	NoteShipmentHeld
 	NoteShipmentRepeated
+	NoteCorrected
 )
 
 // findings gives the finding for each note. The text takes the document number.
@@ -42,6 +43,8 @@ var findings = [...]struct{ code, text string }{
 	NoteOutdated: {"correction-without-effect",
 		"This correction of document %s is older than the current version and has no effect. " +
 			"To apply it, send it in an interchange with a later date and time."},
+	NoteCorrected: {"document-void",
+		"Document %s has already been replaced or cancelled by a correction that cites it. It is stored as an earlier version."},
 	NoteAlreadyVoid: {"correction-without-effect",
 		"Document %s was already cancelled, so this cancellation has no effect."},
 	NoteImported: {"correction-without-effect",

@@ -13,16 +13,6 @@ import (
 // This file puts a message in order with another version of its document. No single value can do that: a translator puts
 // an old message into a new envelope, a clock is set back, and a counter is reset.
 
-// References says when a lower control reference shows that a partner's interchange is older.
-type References uint8
-
-// The scopes of a counter.
-const (
-	CountAlways References = iota
-	CountDaily
-	CountNever
-)
-
 // order is the evidence of when a message was issued, relative to another version. Each field is positive if it says that
 // the message is newer, negative if it says that the message is older, and zero if it says nothing.
 type order struct {
@@ -32,6 +22,9 @@ type order struct {
 	position int // within one interchange
 	function int // a correction follows the first original
 	arrival  int // only of a held message; it decides only if the sender's evidence does not
+
+	closeInTime bool // an error of the sender's clock could explain the difference between the envelopes
+	lowerNumber bool // the control reference is lower, but is not known to come from a counter
 
 	// crossed is set if the message also came in an earlier envelope, or the other version in a later one, and the order of
 	// those envelopes is another.
@@ -43,7 +36,27 @@ func (o order) saysNewer() bool { return max(o.clock, o.issued, o.counter, o.pos
 func (o order) saysOlder() bool { return min(o.clock, o.issued, o.counter, o.position) < 0 }
 
 // newer reports whether the evidence agrees that the message is newer.
-func (o order) newer() bool { return o.saysNewer() && !o.saysOlder() && !o.crossed }
+func (o order) newer() bool { return o.saysNewer() && !o.saysOlder() && !o.lowerNumber && !o.crossed }
+
+// datedEarlier reports whether the envelope or the document has an earlier date or time.
+func (o order) datedEarlier() bool { return min(o.clock, o.issued) < 0 }
+
+// doubt names the evidence that keeps the message from being newer.
+func (o order) doubt() string {
+	switch {
+	case o.issued < 0:
+		return "Its own date or time is earlier than that of the last version."
+	case o.clock < 0:
+		return "Its interchange has an earlier date or time than that of the last version."
+	case o.counter < 0 || o.lowerNumber:
+		return "Its control reference is lower than that of the last version, which means nothing unless the partner's references count up."
+	case o.position < 0:
+		return "It precedes the last version in their interchange."
+	case o.crossed:
+		return "One of the two versions was sent several times, both before and after the other."
+	}
+	return "Its dates and times equal those of the last version, and its control reference does not show an order."
+}
 
 // seemsOlder reports whether the message is older if the sender's clock and counter are right.
 func (o order) seemsOlder() bool { return !o.saysNewer() && (o.saysOlder() || o.arrival < 0) }
@@ -69,12 +82,16 @@ func (m *Message) envelopeOrder(stamp string) (o order) {
 		o.clock = cmp.Compare(own.time, other.time)
 	}
 	o.issued = m.Facts.CompareIssued(other.issued)
-	o.counter = compareReferences(own.reference, other.reference)
-	restarts := m.References == CountNever || m.References == CountDaily && own.day() != other.day()
-	if restarts {
-		o.counter = max(o.counter, 0)
-	}
+	o.closeInTime = own.closeTo(other)
+	o.counter, o.lowerNumber = m.counterOrder(own, other)
 	return o
+}
+
+// sentBefore reports whether there is evidence that the envelope of the message precedes another. An earlier time alone is
+// not enough if a wrong clock could explain it.
+func (m *Message) sentBefore(stamp string) bool {
+	o := m.envelopeOrder(stamp)
+	return !o.saysNewer() && (o.position < 0 || o.counter < 0 || o.clock < 0 && !o.closeInTime)
 }
 
 // orderWith compares the message with a posted document. The envelopes of two formats or senders cannot be compared.
@@ -83,7 +100,7 @@ func (s *situation) orderWith(c *Candidate) (o order) {
 		o = s.envelopeOrder(c.Stamp)
 	}
 	if c.Facts.Sender != s.Facts.Sender && c.Facts.Sender != "" && s.Facts.Sender != "" {
-		o.counter = 0
+		o.counter, o.lowerNumber = 0, false
 	}
 	if s.Operator.acceptsDrift() && !c.Uncommitted { // two payloads have the same envelope
 		o.position = 0
@@ -93,14 +110,41 @@ func (s *situation) orderWith(c *Candidate) (o order) {
 		issued = issued[:min(len(issued), len(time.DateOnly))]
 	}
 	o.issued = s.Facts.CompareIssued(issued)
-	isFirstOriginal := c.Lineage != nil && len(c.Lineage.Documents) == 1 && !c.Facts.Corrects()
-	if s.revises() && isFirstOriginal {
-		o.function = 1
+	if s.revises() && c.isFirstOriginal() {
+		o.followOriginal(s.cancels())
 	}
 	if !s.Arrived.IsZero() && !c.Arrived.IsZero() {
 		o.arrival = s.Arrived.Compare(c.Arrived)
 	}
 	return o
+}
+
+func (c *Candidate) isFirstOriginal() bool {
+	return c.Lineage != nil && len(c.Lineage.Documents) == 1 && !c.Facts.Corrects()
+}
+
+// followOriginal notes that the message is the first correction of an original. A later envelope then outweighs a lower
+// reference, and a replacement may correct the date itself. A cancellation with an earlier date may be that of an earlier
+// document, which the original has reissued.
+func (o *order) followOriginal(cancels bool) {
+	o.function = 1
+	if o.clock <= 0 {
+		return
+	}
+	o.lowerNumber = false
+	if !cancels || !o.closeInTime {
+		o.counter = max(o.counter, 0)
+	}
+	if !cancels {
+		o.issued = max(o.issued, 0)
+	}
+}
+
+// followsByCitation reports whether the message cites the one version that has the number of c, and so is later whatever its
+// envelope says. A cancelled original may have been reissued under its number.
+func (s *situation) followsByCitation(c *Candidate) bool {
+	hasOwnNumber := c.Facts.Corrects() && len(c.Facts.Citations()) > 0
+	return slices.Contains(s.Facts.Citations(), c.Facts.Number) && (hasOwnNumber || c.isFirstOriginal() && !s.cancels())
 }
 
 // lastVersion returns the document of the matched lineage that the message would follow, or nil if that is no candidate.
@@ -117,6 +161,9 @@ func (s *situation) orderInLineage() order {
 	sent := lastSent(s.lineage)
 	o := s.envelopeOrder(sent)
 	if last := s.lastVersion(); last != nil {
+		if s.followsByCitation(last) {
+			return order{function: 1}
+		}
 		precedesRepeat := !strings.HasPrefix(sent, last.Stamp) && o.saysOlder()
 		o = s.orderWith(last)
 		o.crossed = precedesRepeat
@@ -187,13 +234,13 @@ func (s stamp) day() string { return s.time[:min(len(s.time), len("CCYYMMDD"))] 
 
 func (s stamp) dated() bool { return strings.Trim(s.day(), "0") != "" }
 
-// compareReferences compares two control references that differ only in a final number. Others, such as UUIDs, have no order.
-func compareReferences(a, b string) int {
-	const digits = "0123456789"
-	prefix := strings.TrimRight(a, digits)
-	if a == "" || b == "" || prefix != strings.TrimRight(b, digits) {
-		return 0
-	}
-	x, y := strings.TrimLeft(a[len(prefix):], "0"), strings.TrimLeft(b[len(prefix):], "0")
-	return cmp.Or(cmp.Compare(len(x), len(y)), cmp.Compare(x, y))
+// maxClockError covers a sender that writes the time with a 12-hour clock, or changes to summer time late.
+const maxClockError = 13 * time.Hour
+
+// closeTo reports whether the times of two stamps are unknown, or within maxClockError.
+func (s stamp) closeTo(other stamp) bool {
+	const layout = "200601021504"
+	a, errA := time.Parse(layout, s.time[:min(len(s.time), len(layout))])
+	b, errB := time.Parse(layout, other.time[:min(len(other.time), len(layout))])
+	return errA != nil || errB != nil || a.Sub(b).Abs() <= maxClockError
 }

@@ -53,7 +53,8 @@ type Decision struct {
 	Matched  *lineage.Lineage // of the best match; nil if there is none; see also Document.Lineage
 	Compared *Candidate       // the best match; nil if no candidate decided the outcome
 	Under    *lineage.Lineage // receives the document, if the action posts
-	Ends     []uuid.UUID      // the documents of Matched that Supersede replaces or cancels
+	Ends     []uuid.UUID      // the documents of Matched that the decision replaces or cancels
+	EndedBy  *Candidate       // set if an earlier correction ends them and the message, instead of the message itself
 
 	Review  Review // set for Hold
 	Refusal string // set for Refuse: the cause and the remedy
@@ -93,13 +94,14 @@ func (d *Decision) Apply(m *Message) {
 		return
 	}
 	cancels := m.cancels()
+	ender := d.Ender(m)
+	for _, id := range d.Ends {
+		d.Matched.Over(id, lineage.End{Superseded: !ender.cancels(), Cancelled: ender.cancels(), Stamp: ender.Stamp})
+	}
 	if d.Action == PostOutdated {
 		d.Under.PostStale(m.Facts.Content, m.ID)
 		d.Under.Over(m.ID, lineage.End{Superseded: true, Cancellation: cancels})
 		return
-	}
-	for _, id := range d.Ends {
-		d.Matched.Over(id, lineage.End{Superseded: !cancels, Cancelled: cancels, Stamp: m.Stamp})
 	}
 	d.Under.Post(m.Facts.Content, m.ID, m.Stamp)
 	if d.Action != Post { // or one envelope with a wrong year would put every further correction in doubt
@@ -108,6 +110,19 @@ func (d *Decision) Apply(m *Message) {
 	if cancels {
 		d.Under.Over(m.ID, lineage.End{Cancelled: true, Cancellation: true})
 	}
+}
+
+// Ender returns the message that replaces or cancels the documents in Ends, given the one that was decided.
+func (d *Decision) Ender(m *Message) *Message {
+	if c := d.EndedBy; c != nil {
+		return &Message{ID: c.ID, Partner: c.Partner, Stamp: c.Stamp, Facts: c.Facts}
+	}
+	return m
+}
+
+// PostsOrphan reports whether the decision stores a correction that ends no document.
+func (d *Decision) PostsOrphan(m *Message) bool {
+	return m.revises() && (d.Action == Post || d.Action == PostOutdated)
 }
 
 // Rule is a row of a rule table.

@@ -32,6 +32,7 @@ var suspicions = map[identity.Suspicion]struct {
 	identity.Completion:   {NoteHeld, "may complete a summary that was posted without lines"},
 	identity.Correction:   {NoteProbableHeld, "may correct an earlier document"},
 	identity.PaymentMoved: {NoteHeld, "replaced with another payee or bank account"},
+	identity.Unnamed:      {NoteProbableHeld, "may be another version of an earlier document"},
 	suspicionUnordered:    {NoteUnordered, "corrected, but it is unclear which version is newer"},
 	suspicionBooked:       {NoteBooked, "corrected after the ERP booked it"},
 	suspicionCancelled:    {NoteCancelled, "sent again after it was cancelled"},

@@ -80,24 +80,40 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "repeat-of-void", Action: Absorb,
-		When: "It has the content of a replaced or cancelled document. It is a copy, or its envelope is not newer. Or it is an " +
-			"original that the partner has replaced, in a batch that is sent again to change another message. It raises `document-void` unless it is a cancellation.",
+		When: "It has the content of a replaced or cancelled document. It is a copy, or was sent before the message that ended that " +
+			"document. Or it repeats a cancellation, and no version is live. Or it is an original that the partner has replaced, in a batch that is sent again to change another message. It raises `document-void` unless it is a cancellation.",
 		applies: func(s *situation) bool { return s.absorbedOnArrival() || s.inResentBatch() },
 		detail:  (*situation).absorbContent,
 	},
 	{
 		Name: "earlier-version-again", Action: Hold,
-		When: "It has the content of a replaced or cancelled document, in a newer envelope. It may be a return to that " +
+		When: "It has the content of any other replaced or cancelled document. It may be a return to that " +
 			"version, or an old message that was sent again.",
 		applies: func(s *situation) bool { return !s.foreign() && s.sameContent() >= 0 },
 		detail:  (*situation).holdEarlierVersion,
 	},
 	{
+		Name: "corrected-before-arrival", Action: PostOutdated,
+		When: "A correction that arrived first cites it as its original. That correction also ends the live document that it " +
+			"corrects itself. It raises `document-void`.",
+		applies: (*situation).outdatedOnArrival,
+		detail:  (*situation).storeBeforeSuccessor,
+	},
+	{
+		Name: "correction-with-successor", Action: Hold,
+		When:    "It is any other correction that an earlier correction cites as its original.",
+		applies: (*situation).leavesSuccessorBeside,
+		detail:  (*situation).holdBesideSuccessor,
+	},
+	{
 		Name: "correction-out-of-order", Action: PostOutdated,
-		When: "It is a correction that is older than the last revision, and whose control reference follows that of an earlier " +
+		When: "It is a replacement that is older than the last revision, and whose control reference follows that of an earlier " +
 			"one. Or it is a further cancellation that is not newer.",
 		applies: func(s *situation) bool {
-			return s.correctionInDoubt() && (s.liesBetweenVersions() || s.cancels() && !s.hasTarget())
+			if s.cancels() {
+				return s.correctionInDoubt() && !s.hasTarget()
+			}
+			return s.correctionInDoubt() && s.liesBetweenVersions()
 		},
 	},
 	{
@@ -105,8 +121,8 @@ var arrivalRules = []Rule{
 		When:    "It is any other correction that is not newer than the last revision.",
 		applies: (*situation).correctionInDoubt,
 		detail: func(s *situation, d *Decision) {
-			s.hold(d, suspicionUnordered, identity.Reason{Code: "unclear-order", Text: "The document dates, interchange times " +
-				"and control references do not agree on which version is newer. Ask the partner."})
+			s.hold(d, suspicionUnordered, identity.Reason{Code: "unclear-order", Text: s.orderInLineage().doubt() +
+				" Ask the partner which version is the last."})
 		},
 	},
 	{
@@ -201,9 +217,16 @@ var arrivalRules = []Rule{
 		detail:  (*situation).holdSuspect,
 	},
 	{
+		Name: "correction-without-original", Action: Hold,
+		When: "It is a correction whose original was not found, and it mentions or resembles a live document. Or it is not dated " +
+			"later than such a correction, which mentions or resembles it.",
+		applies: func(s *situation) bool { return s.suspectedOf(identity.Unnamed) },
+		detail:  (*situation).holdSuspect,
+	},
+	{
 		Name: "number-of-other-supplier", Action: Hold,
-		When: "It has the number, date, lines and total of a document that may be from another supplier, and no order " +
-			"tells them apart.",
+		When: "It has the number, lines and total of a document that may be from another supplier, and no order tells them apart. " +
+			"It has the date too, unless its partner sends for many suppliers.",
 		applies: func(s *situation) bool { return s.suspectedOf(identity.SharedNumber) },
 		detail:  (*situation).holdSuspect,
 	},
@@ -279,6 +302,13 @@ var arrivalRules = []Rule{
 		detail: (*situation).noteAllowedRepeat,
 	},
 	{
+		Name: "other-supplier", Action: Post,
+		When: "Every earlier document is different, and one of the partner's own only because of its supplier. The decision adds " +
+			"the [reason](#one-supplier-or-two) to the rule's name, as in `other-supplier/other-orders`.",
+		applies: func(s *situation) bool { return s.unmatched() && s.weakestSupplierReason() != "" },
+		detail:  func(s *situation, d *Decision) { d.Rule += "/" + s.weakestSupplierReason() },
+	},
+	{
 		Name: plainRule, Action: Post,
 		When:    "Every earlier document is different. A correction, a copy or type 384 raises `original-not-found`.",
 		applies: (*situation).unmatched,
@@ -286,6 +316,17 @@ var arrivalRules = []Rule{
 }
 
 func (s *situation) unmatched() bool { return s.kind == matchNone }
+
+// weakestSupplierReason returns the last reason in the list that tells the message from a document of its partner, or "".
+func (s *situation) weakestSupplierReason() string {
+	for _, reason := range slices.Backward(identity.SupplierReasons()) {
+		decided := func(c Candidate) bool { return c.Scope != identity.OtherPartner && c.Result.Supplier.Is(reason.Name) }
+		if reason.Two && slices.ContainsFunc(s.Candidates, decided) {
+			return reason.Name
+		}
+	}
+	return ""
+}
 
 func (s *situation) absorbedOnArrival() bool {
 	return s.kind == matchLineage && s.AbsorbedBy(s.lineage)
@@ -349,7 +390,7 @@ func (s *situation) allowedBeside() bool {
 	switch {
 	case !s.PostKnown, c == nil, c.Partner != s.Partner:
 		return false
-	case s.revises(), c.Result.Suspicion == identity.Correction:
+	case s.revises(), c.Result.Suspicion == identity.Correction, c.Result.ByLikeness:
 		return false
 	case c.Facts.Unverified && s.Facts.DaysFrom(c.Facts) == 0: // it may be a plain repeat that older rules misread
 		return false

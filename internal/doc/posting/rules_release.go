@@ -23,7 +23,7 @@ var releaseRules = []Rule{
 	},
 	{
 		Name: "release-overtaken", Action: Refuse,
-		When: "The review does not show a version that is now in force. That version seems newer, or the review shows " +
+		When: "The review does not show a version that is now in force. That version seems newer or has later dates, or the review shows " +
 			"none that is in force.",
 		applies: func(s *situation) bool { return s.overtakenBy() != nil },
 		detail: func(s *situation, d *Decision) {
@@ -169,9 +169,13 @@ func (s *situation) overtakenBy() *Candidate {
 		switch {
 		case c.ID == o.Held.Shown || !c.inForce() || c.Result.ByShipment:
 			return false
+		case o.shows(c) && s.followsByCitation(&c):
+			return false
 		case o.shows(c):
 			precedesRepeat := c.Facts.Format == s.Facts.Format && s.envelopeOrder(lastSent(c.Lineage)).older()
-			return !shownIsLive && (o.Replace || c.oneSupplier()) && (s.orderWith(&c).seemsOlder() || precedesRepeat)
+			order := s.orderWith(&c)
+			mayBeOlder := order.seemsOlder() || precedesRepeat || o.Replace && order.datedEarlier()
+			return !shownIsLive && (o.Replace || c.oneSupplier()) && mayBeOlder
 		}
 		return c.likelyOneSupplier() && !showsSupplier && (c.Uncommitted || !o.Held.follows(c))
 	})

@@ -2,6 +2,7 @@ package posting_test
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,6 +18,8 @@ var (
 	changed       = send(invoice{total: "7"})
 	replace       = send(invoice{function: replacement, total: "90"})
 	cancel        = send(invoice{function: cancellation})
+	secondVersion = send(invoice{number: "816", function: replacement, total: "90", cites: "815"})
+	thirdVersion  = send(invoice{number: "817", function: replacement, total: "80", cites: "816"})
 	fromHub       = send(invoice{partner: "hub"})
 	fromFormer    = send(invoice{partner: "former"})
 	asNew         = release(false)
@@ -119,6 +122,23 @@ var ruleCases = []struct {
 		result{posting.Hold, 2, nil, "document-held"}},
 	{"number-of-other-supplier", []step{original, send(invoice{otherSupplier: true})},
 		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"other-supplier/further-supplier", []step{original, send(invoice{otherSupplier: true, number: "7"}), send(invoice{otherSupplier: true, total: "55"})},
+		result{posting.Post, 0, []int{1, 2, 3}, ""}},
+	{"corrected-before-arrival", []step{secondVersion, original},
+		result{posting.PostOutdated, 1, []int{1}, "document-void"}},
+	{"corrected-before-arrival", []step{original, send(invoice{number: "817", function: cancellation, total: "0", cites: "816", summary: true}), asNew,
+		secondVersion},
+		result{posting.PostOutdated, 3, nil, "document-void"}},
+	{"correction-with-successor", []step{original, send(invoice{number: "817", function: replacement, total: "7", cites: "816", item: "22"}), secondVersion},
+		result{posting.Hold, 1, []int{1, 2}, "document-held"}},
+	{"correction-without-original", []step{original, thirdVersion},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"correction-without-original", []step{thirdVersion, original},
+		result{posting.Hold, 1, []int{1}, "document-held"}},
+	{"release-replacing-live", []step{original, thirdVersion, secondVersion, asReplacement},
+		result{posting.Supersede, 3, []int{4}, ""}},
+	{"correction-of-live", []step{original, secondVersion, send(invoice{number: "817", function: replacement, total: "80", cites: "815"})},
+		result{posting.Supersede, 2, []int{3}, ""}},
 	{"release-corrects-released", []step{fromOtherSupplier, original, send(invoice{function: replacement, total: "100", stamp: "20270101000000/9/0"}), asNew, inSameDecision},
 		result{posting.Supersede, 4, []int{1, 5}, ""}},
 	{"release-overtaken", []step{original, changed, send(invoice{total: "9"}), releaseLast(true), asReplacement},
@@ -279,7 +299,8 @@ func TestEveryRuleHasACaseAndADistinctName(t *testing.T) {
 	t.Parallel()
 	tested := map[string]bool{}
 	for _, c := range ruleCases {
-		tested[c.rule] = true
+		name, _, _ := strings.Cut(c.rule, "/")
+		tested[name] = true
 	}
 	for _, table := range posting.Tables() {
 		for _, rule := range table.Rules {

@@ -16,8 +16,11 @@ func (s *situation) staysLive(c Candidate) bool { return c.Live() && !s.Operator
 
 // relates reports whether a candidate can be the message's match. The packages of a void advice may be announced again.
 func (s *situation) relates(c Candidate) bool {
-	if c.Result.ByShipment {
+	switch {
+	case c.Result.ByShipment:
 		return s.staysLive(c) && !s.allowsRepeatOf(c)
+	case c.Result.ByLikeness:
+		return s.mayBeUnnamedVersion(c)
 	}
 	return c.Result.Verdict != identity.Different && !s.cancelsForOther(c)
 }

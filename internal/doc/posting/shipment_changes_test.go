@@ -122,6 +122,8 @@ func TestShipmentWithOneChangeIsLiveOnce(t *testing.T) {
 			}
 			if sharesCounter := len(shipments) == 1 && p.supplier == 0; sharesCounter {
 				p.number, p.warehouse, p.item, p.order = shipments[0].number, 3, 3, min(p.order, 1)*fresh()
+				earlier := parcel{x12: p.x12, function: "9", number: fresh(), warehouse: 3, shipTo: p.shipTo, item: 4, quantity: 1}
+				receiveAdvice(t, &l, earlier.text()) // without it, the second warehouse could be a corrected party
 			}
 			distinct++
 			if receiveAdvice(t, &l, p.text()).Action == posting.Post {
@@ -143,7 +145,7 @@ func TestShipmentWithOneChangeIsLiveOnce(t *testing.T) {
 				continue
 			}
 			same++
-			after, want := l.Clone(), len(shipments)
+			after, want := l.Clone(), len(l.Live())
 			outcome := receiveAdvice(t, after, q.text())
 			if q.function == "1" && outcome.Action != posting.Hold {
 				want--

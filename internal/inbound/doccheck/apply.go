@@ -94,9 +94,10 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 	d.Apply(&e.Message)
 
 	before := len(m.Ended)
+	ender := d.Ender(&e.Message)
 	for _, old := range d.Ends {
-		end := Ending{Partner: d.Matched.Partner, Old: old, New: e.ID, Sent: e.Stamp,
-			Cancel: placed.cancellation, Test: x.Test, Number: x.profile.Number, Class: x.class().Name}
+		end := Ending{Partner: d.Matched.Partner, Old: old, New: ender.ID, Sent: ender.Stamp,
+			Cancel: ender.Facts.Revision == documents.RevisionCancel, Test: x.Test, Number: ender.Facts.Number, Class: x.class().Name}
 		m.Ended = append(m.Ended, end)
 		m.void[old] = true
 	}
@@ -122,7 +123,7 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 	}
 	m.placements[e.ID] = placed
 	posted := posting.Document{Partner: d.Under.Partner, ID: e.ID, Facts: x.facts, Stamp: e.Stamp, Lineage: d.Under,
-		Interchange: e.Interchange, Arrived: e.Arrived, Uncommitted: true}
+		Interchange: e.Interchange, Arrived: e.Arrived, Uncommitted: true, Orphan: d.PostsOrphan(&e.Message)}
 	m.candidates[x.group] = append(m.candidates[x.group],
 		&candidate{Document: posted, key: placed.documentKey, values: x.valuesHash(), posted: x.post})
 }

@@ -54,7 +54,7 @@ func newCandidate(host Host, d *documents.Candidate) *candidate {
 	}
 	c := &candidate{
 		Document: posting.Document{Partner: d.Partner, ID: d.ID, Facts: identity.Summarise(&d.Document), Stamp: d.Stamp,
-			Interchange: d.MessageID, Arrived: d.Received, WasLive: d.Live},
+			Interchange: d.MessageID, Arrived: d.Received, WasLive: d.Live, Orphan: d.Orphan},
 		key:       d.Key,
 		values:    d.ValuesHash,
 		rows:      d.LineCount + d.PackageCount,
@@ -73,7 +73,7 @@ func (x *message) separateKey() dedup.GuardRef {
 // load reads the candidates of the groups, then locks and reads their stored keys and those of the messages.
 func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	type groupNumber struct {
-		number string
+		number documents.NumberLookup
 		group  int
 	}
 	type groupPartner struct {
@@ -81,7 +81,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		group   int
 	}
 	var claimed []dedup.GuardRef
-	var numbers []string
+	var numbers []documents.NumberLookup
 	var groupOf []int                 // parallel to numbers
 	var shipments shipmentLookup[int] // by group
 	var unmapped unmappedLookup[int]  // by group
@@ -111,7 +111,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		if former, differs := x.profile.FormerKey(); differs {
 			keys[dedup.GuardRef{Partner: x.Owner.ID, Key: former}] = true
 		}
-		for _, number := range x.facts.Lookups() {
+		for _, number := range x.lookups() {
 			if n := (groupNumber{number, x.group}); !asked[n] {
 				asked[n], numbers, groupOf = true, append(numbers, number), append(groupOf, x.group)
 			}
@@ -155,7 +155,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	renumbered.queue(s.Batch)
 	m.heldCopies = map[postRef][]posting.HeldCopy{}
 	held.queue(s.Batch)
-	documents.QueueCandidates(s.Batch, numbers, func(i int, d *documents.Candidate) {
+	documents.QueueLookups(s.Batch, numbers, func(i int, d *documents.Candidate) {
 		add(groupOf[i], d, newCandidate(m.Host, d))
 	})
 	if err := s.Flush(ctx); err != nil {
@@ -168,6 +168,11 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		return err
 	}
 	m.crowded = shipments.crowded()
+	if err := m.findPossibleOriginals(ctx, s, func(group int, d *documents.Candidate) {
+		add(group, d, newCandidate(m.Host, d))
+	}); err != nil {
+		return err
+	}
 	refs := slices.SortedFunc(maps.Keys(keys), dedup.GuardRef.Compare)
 	dedup.QueueGuardLock(s.Batch, refs)
 	dedup.QueueGuardRead(s.Batch, refs, m.guards)
@@ -181,6 +186,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		return err
 	}
 	m.linkCandidates()
+	if err := m.queueHeldVersions(s.Batch); err != nil {
+		return err
+	}
 	if err := m.lockBooked(s.Batch); err != nil {
 		return err
 	}
@@ -287,13 +295,14 @@ func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 		if known, subject := m.withSameContent(x), x.subject(); known != nil && subject.AbsorbedBy(known) {
 			return nil
 		}
+		history, err := m.partnerHistory(ctx, s, x)
 		for _, c := range m.candidatesOf(x) {
 			scope, ok := scopeOf(m.Host, x.Owner, c.Partner)
-			if ok && c.rows <= maxComparedLines && identity.Compare(c.Facts, x.facts, scope).Verdict != identity.Different {
+			if ok && c.rows <= maxComparedLines && m.withHeld(history, x, c).Compare(c.Facts, x.facts, scope).Verdict != identity.Different {
 				want(wanted, c)
 			}
 		}
-		return nil
+		return err
 	})
 	if err != nil {
 		return err
@@ -352,6 +361,7 @@ func (m *matcher) wholeFacts(p post, summary *identity.Facts) (*identity.Facts, 
 	p.setOrigin(f)
 	f.Content = summary.Content // see adoptContent
 	f.SharedOrder = summary.SharedOrder
+	f.Follows = summary.Follows
 	return f, nil
 }
 

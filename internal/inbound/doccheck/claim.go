@@ -209,8 +209,8 @@ type keyClaims struct {
 	former   []*dedup.Guard // keys as earlier releases computed them, also in byKey
 	probes   []dedup.GuardRef
 	probeOf  []*numberGroup // parallel to probes
-	numbers  []string       // normalised
-	postOf   []claimedPost  // parallel to numbers
+	numbers  []documents.NumberLookup
+	postOf   []claimedPost // parallel to numbers
 
 	shipments  shipmentLookup[claimedPost]
 	unmapped   unmappedLookup[*numberGroup]
@@ -289,6 +289,7 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	if !x.facts.Numbered() {
 		return
 	}
+	group.related = group.related || x.facts.IsCorrection() // see findPossibleOriginals
 	if x.mayOutlastOriginal() {
 		c.held.add(x, func(held posting.HeldCopy) { group.related = group.related || held.OriginalPurged })
 	}
@@ -305,7 +306,7 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	for _, key := range x.issuerProbes() {
 		c.probes, c.probeOf = append(c.probes, ofAnyPartner(key)), append(c.probeOf, group)
 	}
-	for _, number := range x.facts.Lookups() {
+	for _, number := range x.lookups() {
 		c.numbers, c.postOf = append(c.numbers, number), append(c.postOf, claimedPost{x, group})
 	}
 }
@@ -324,7 +325,7 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 	// execution, and collect all invoices with a fingerprint in order to return one.
 	b.Queue(`select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_bitmapscan', 'off', true)`)
 	defer b.Queue(`select set_config('plan_cache_mode', null, true), set_config('enable_bitmapscan', null, true)`)
-	documents.QueueCandidates(b, c.numbers, func(i int, d *documents.Candidate) {
+	documents.QueueLookups(b, c.numbers, func(i int, d *documents.Candidate) {
 		if x := c.postOf[i]; !x.group.related {
 			x.group.related = mayRelate(c.host, x.message, newCandidate(c.host, d))
 		}

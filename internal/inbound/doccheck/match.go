@@ -39,6 +39,10 @@ type matcher struct {
 	resentBatches map[*Interchange][]string      // see findResentBatches
 	sharedOrders  map[partnerOrder]bool          // see findSharedOrders
 
+	history  history
+	followed map[postRef][]string        // see queueHeldCitations
+	byIssuer map[issuerRef][]groupedPost // see indexIssuers
+
 	segments map[comparedPair]difference.Difference // of the messages that findUnchanged found changed
 }
 
@@ -55,7 +59,8 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 	}
 	ck.correctionsFirst(batch)
 	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{},
-		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}, renumbered: map[postRef]*posting.Ref{}}
+		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}, renumbered: map[postRef]*posting.Ref{},
+		history: newHistory(), followed: map[postRef][]string{}}
 	if err := m.load(ctx, tx); err != nil {
 		return err
 	}
@@ -78,7 +83,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 		return err
 	}
 	err := m.eachMessage(func(x *message) error {
-		e, err := m.evidence(x)
+		e, err := m.evidence(ctx, tx, x)
 		if err != nil {
 			return err
 		}
@@ -106,6 +111,7 @@ func (m *matcher) eachMessage(f func(*message) error) error {
 			x.ref, x.group = ref, i
 			m.adoptContent(x)
 			m.markSharedOrder(x)
+			m.markFollowed(x)
 			if err := f(x); err != nil {
 				return err
 			}
@@ -115,7 +121,7 @@ func (m *matcher) eachMessage(f func(*message) error) error {
 }
 
 // evidence returns the evidence about a message, after the decisions about those before it.
-func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
+func (m *matcher) evidence(ctx context.Context, tx *pgtx.Tx, x *message) (*posting.Evidence, error) {
 	e := &posting.Evidence{Message: x.subject(), Own: m.guardAt(x, x.ownRef()), Known: m.withSameContent(x),
 		Operator: m.Ruling.operator(x.i)}
 	e.Arrived = m.Arrived
@@ -126,12 +132,23 @@ func (m *matcher) evidence(x *message) (*posting.Evidence, error) {
 	if e.ExactRepeat() {
 		return e, nil
 	}
-	list, err := m.compareAll(x)
+	list, err := m.compareAll(ctx, tx, x)
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range list {
 		e.Candidates = append(e.Candidates, posting.Candidate{Document: &c.Document, Scope: c.scope, Result: c.result})
+	}
+	arriving, err := m.arrivingOriginals(x)
+	if err != nil {
+		return nil, err
+	}
+	e.Candidates = append(e.Candidates, arriving...)
+	mayBeVersion := func(c posting.Candidate) bool { return c.Result.Verdict != identity.Different }
+	if slices.ContainsFunc(e.Candidates, mayBeVersion) {
+		if e.Counting, err = m.counting(ctx, tx, x); err != nil {
+			return nil, err
+		}
 	}
 	e.Facts = x.facts // the comparison may have loaded the whole document
 	e.HeldCopies = m.heldCopies[x.ref]
@@ -161,13 +178,17 @@ type compared struct {
 }
 
 // compareAll compares x with each candidate of its organisation, oldest first.
-func (m *matcher) compareAll(x *message) (list []compared, err error) {
+func (m *matcher) compareAll(ctx context.Context, tx *pgtx.Tx, x *message) (list []compared, err error) {
+	history, err := m.partnerHistory(ctx, tx, x)
+	if err != nil {
+		return nil, err
+	}
 	for _, c := range m.candidatesOf(x) {
 		scope, ok := scopeOf(m.Host, x.Owner, c.Partner)
 		if !ok {
 			continue
 		}
-		result := identity.Compare(c.Facts, x.facts, scope)
+		result := m.withHeld(history, x, c).Compare(c.Facts, x.facts, scope)
 		if result.Verdict != identity.Different && !(x.facts.Whole() && c.Facts.Whole()) {
 			if x.facts, err = m.wholeFacts(x.post, x.facts); err != nil {
 				return nil, err
@@ -177,11 +198,11 @@ func (m *matcher) compareAll(x *message) (list []compared, err error) {
 					return nil, err
 				}
 			}
-			result = identity.Compare(c.Facts, x.facts, scope)
+			result = m.withHeld(history, x, c).Compare(c.Facts, x.facts, scope)
 		}
 		list = append(list, compared{c, scope, result})
 	}
-	return list, nil
+	return list, m.resolveSuspects(ctx, tx, x, history, list)
 }
 
 // guardAt returns the stored key, which is empty if it has no row.

@@ -46,13 +46,13 @@ func (m *matcher) refresh(ctx context.Context, tx *pgtx.Tx, originals Originals)
 		if m.withSameContent(x) != nil {
 			return nil
 		}
-		list, err := m.compareAll(x)
+		list, err := m.compareAll(ctx, tx, x)
 		if err != nil || slices.ContainsFunc(list, func(c compared) bool { return c.result.Verdict == identity.Same }) {
 			return err
 		}
 		n := 0
 		for _, c := range slices.Backward(list) {
-			if c.scope == identity.OtherPartner || c.rows > maxComparedLines && x.facts.DaysFrom(c.Facts) > 1 ||
+			if c.scope == identity.OtherPartner || c.result.ByLikeness || c.rows > maxComparedLines && x.facts.DaysFrom(c.Facts) > 1 ||
 				c.result.Verdict == identity.Different && !posting.MayBeMisread(c.Facts, x.facts, c.scope) {
 				continue
 			}

@@ -100,6 +100,14 @@ func (u *Ruling) ReadShown(ctx context.Context, q months.Querier, messages []int
 	return nil
 }
 
+// shownFor returns the document that the operator has named for held message i, or has compared it with.
+func (u *Ruling) shownFor(i int) uuid.UUID {
+	if u == nil {
+		return uuid.Nil
+	}
+	return cmp.Or(u.Original, u.shown[i])
+}
+
 // operator returns the decision as evidence about message i.
 func (u *Ruling) operator(i int) *posting.Operator {
 	if u == nil {
@@ -107,7 +115,7 @@ func (u *Ruling) operator(i int) *posting.Operator {
 	}
 	o := &posting.Operator{Replace: u.Replace, AsNew: u.AsNew, Superseded: u.live, Current: u.current}
 	if u.releases() {
-		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: cmp.Or(u.Original, u.shown[i]), Named: u.Original != uuid.Nil}
+		o.Held = &posting.Held{Alert: u.Alert.ID, Shown: u.shownFor(i), Named: u.Original != uuid.Nil}
 	}
 	return o
 }

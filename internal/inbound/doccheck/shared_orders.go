@@ -53,7 +53,7 @@ func (m *matcher) findSharedOrders(ctx context.Context, tx *pgtx.Tx) error {
 				err := row.Scan(&d.Detail.Parties)
 				return identity.Summarise(&d), err
 			})
-			shared[order] = identity.HaveManySuppliers(citing)
+			shared[order] = identity.CountSuppliers(citing) == identity.ManySuppliers
 			return err
 		})
 		return nil

@@ -35,7 +35,7 @@ func (m *matcher) findUnchanged(ctx context.Context, tx *pgtx.Tx, originals Orig
 	}
 	wanted := map[dedup.Ref][]pair{}
 	err := m.eachMessage(func(x *message) error {
-		list, err := m.possibleOriginals(x)
+		list, err := m.possibleOriginals(ctx, tx, x)
 		for _, c := range list {
 			ref := dedup.Ref{Partner: c.Partner, ID: c.messageID}
 			wanted[ref] = append(wanted[ref], pair{x.ref, c})
@@ -74,13 +74,13 @@ func (m *matcher) findUnchanged(ctx context.Context, tx *pgtx.Tx, originals Orig
 }
 
 // possibleOriginals returns the newest candidates from which x may differ only in notation.
-func (m *matcher) possibleOriginals(x *message) (found []*candidate, err error) {
+func (m *matcher) possibleOriginals(ctx context.Context, tx *pgtx.Tx, x *message) (found []*candidate, err error) {
 	if known := m.withSameContent(x); known != nil {
 		if i, posted := known.Find(x.content); !posted || known.InForce(i) {
 			return nil, nil
 		}
 	}
-	list, err := m.compareAll(x)
+	list, err := m.compareAll(ctx, tx, x)
 	for _, c := range slices.Backward(list) {
 		related := c.scope != identity.OtherPartner && c.result.Verdict != identity.Different && !c.result.OtherGoods
 		sameHeader := c.Facts.Format == x.facts.Format && c.Facts.Number == x.facts.Number &&

@@ -36,13 +36,17 @@ func (l *Ledger) takesFastPath(m Message, e *posting.Evidence) bool {
 	if m.summaries == nil || len(e.Own.Documents) > 0 || e.Own.Imported || e.Operator != nil && e.Operator.Held != nil {
 		return false
 	}
+	if m.Facts.IsCorrection() {
+		return false
+	}
 	return !slices.ContainsFunc(e.Candidates, func(c posting.Candidate) bool {
 		earlier, later := l.summaries[c.Facts], m.summaries
 		if earlier == nil {
 			return true
 		}
 		byNumber := slices.ContainsFunc(later.lookups, func(n string) bool { return slices.Contains(earlier.indexed, n) })
-		if byNumber && posting.MayRelate(earlier.stored, later.arriving, c.Scope) {
+		byIssuer := c.Orphan && c.Partner == m.Partner && c.Facts.IssuerKey == m.Facts.IssuerKey
+		if (byNumber || byIssuer) && posting.MayRelate(earlier.stored, later.arriving, c.Scope) {
 			return true
 		}
 		found := *earlier.stored

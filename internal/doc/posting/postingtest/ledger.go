@@ -140,6 +140,7 @@ func (l *Ledger) decide(m Message, operator *posting.Operator) Outcome {
 	}
 	e := l.lineages.Evidence(posting.Message{ID: id, Partner: m.Partner, Stamp: m.Stamp, Facts: m.Facts}, m.Key, candidates)
 	e.Operator = operator
+	e.Counting = l.counting(m.Partner)
 	if l.summaries == nil {
 		l.summaries = map[*identity.Facts]*summaries{}
 	}
@@ -152,9 +153,20 @@ func (l *Ledger) decide(m Message, operator *posting.Operator) Outcome {
 	d.Apply(&e.Message)
 	if d.Action.Posts() {
 		l.documents = append(l.documents,
-			posting.Document{Partner: m.Partner, ID: id, Facts: m.Facts, Stamp: m.Stamp, Lineage: d.Under})
+			posting.Document{Partner: m.Partner, ID: id, Facts: m.Facts, Stamp: m.Stamp, Lineage: d.Under, Orphan: d.PostsOrphan(&e.Message)})
 	}
 	return Outcome{d, m, id, fastPath}
+}
+
+func (l *Ledger) counting(partner string) posting.Counting {
+	const recent = 50
+	var stamps []string
+	for _, d := range l.documents[max(0, len(l.documents)-recent):] {
+		if d.Partner == partner {
+			stamps = append(stamps, d.Stamp)
+		}
+	}
+	return posting.CountingOf(stamps)
 }
 
 func (l *Ledger) compare(d *posting.Document, m Message) posting.Candidate {
@@ -172,5 +184,10 @@ func (l *Ledger) compare(d *posting.Document, m Message) posting.Candidate {
 	if _, known := l.results[key]; !known {
 		l.results[key] = identity.Compare(d.Facts, m.Facts, scope)
 	}
-	return memory.Candidate(d, scope, l.results[key])
+	result := l.results[key]
+	if result.Verdict == identity.Suspect && !result.SameSupplier {
+		history := memory.History(l.documents, d, &posting.Message{Partner: m.Partner, Facts: m.Facts})
+		result = history.Compare(d.Facts, m.Facts, scope)
+	}
+	return memory.Candidate(d, scope, result)
 }

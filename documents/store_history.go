@@ -1,0 +1,79 @@
+package documents
+
+import (
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+)
+
+// This file reads a partner's history from its stored documents. Nothing else is stored for it, so it covers the documents of
+// every release, and follows their retention and any restore.
+
+// The expressions of the indexes document_issuer and document_orphan. See identity.IssuerKeyOf.
+const (
+	issuerKey = `(left(coalesce(case when class in ('order', 'order_change') then coalesce(nullif(buyer_id, ''), nullif(buyer_name, ''))
+		else coalesce(nullif(supplier_id, ''), nullif(supplier_name, '')) end, issuer_id, ''), 100) collate "C")`
+	isOrphan = `(function_code in ('1', '5', '17', '18') and supersedes is null)`
+)
+
+func queueCandidatesOf(b *pgx.Batch, found func(*Candidate), sql string, args ...any) {
+	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
+		return scanCandidates(rows, func(_ int, c *Candidate) { found(c) })
+	})
+}
+
+// QueueIssuers queues a lookup of one document for each of a partner's first issuer keys, up to limit.
+func QueueIssuers(b *pgx.Batch, partner string, limit int, found func(*Candidate)) {
+	const first = `select ` + issuerKey + ` as issuer, ctid as address from document where partner_id = $1`
+	queueCandidatesOf(b, found, `
+		with recursive issuers as (
+			(`+first+` order by 1 limit 1)
+			union all
+			select next.* from issuers cross join lateral (`+first+` and `+issuerKey+` > issuers.issuer order by 1 limit 1) as next)
+		select 0, `+candidateColumns+` from document where ctid = any (array (select address from issuers limit $2))`,
+		partner, limit)
+}
+
+// QueueOfIssuer queues a lookup of a partner's latest documents with an issuer key, live or not.
+func QueueOfIssuer(b *pgx.Batch, partner, key string, limit int, found func(*Candidate)) {
+	// Only the index document_issuer gives this order. The ranges keep the planner from dropping its leading column.
+	queueCandidatesOf(b, found, `
+		select 0, `+candidateColumns+` from document
+		where partner_id = $1 and `+issuerKey+` >= left($2, 100) and `+issuerKey+` <= left($2, 100)
+		order by `+issuerKey+` desc, document_id desc limit $3`, partner, key, limit)
+}
+
+// QueueOfOrder queues a lookup of a partner's live documents of a class that cite an order in their header.
+func QueueOfOrder(b *pgx.Batch, partner, class, order string, limit int, found func(*Candidate)) {
+	queueCandidatesOf(b, found, `
+		select 0, `+candidateColumns+` from document
+		where partner_id = $1 and order_reference = $2 and octet_length(order_reference) <= 140 and class || '' = $3
+			and superseded_by is null and cancelled_by is null
+		limit $4`, partner, order, class, limit)
+}
+
+// QueueCandidate queues a lookup of one document.
+func QueueCandidate(b *pgx.Batch, partner string, id uuid.UUID, found func(*Candidate)) {
+	queueCandidatesOf(b, found, `select 0, `+candidateColumns+` from document where partner_id = $1 and document_id = $2`, partner, id)
+}
+
+// QueueStamps queues a lookup of the key and stamp of a partner's latest interchanges that have documents. The IDs of the
+// documents of one interchange share their first 12 bytes, so each step skips a whole interchange.
+func QueueStamps(b *pgx.Batch, partner string, limit int, found func(messageID, stamp string)) {
+	const latest = `select document_id, message_id, stamp from document where partner_id = $1`
+	b.Queue(`
+		with recursive sent as (
+			(`+latest+` order by document_id desc limit 1)
+			union all
+			select earlier.* from sent cross join lateral (
+				`+latest+` and document_id < (left(sent.document_id::text, 28) || '00000000')::uuid
+				order by document_id desc limit 1) as earlier)
+		select message_id, stamp from sent limit $2`, partner, limit,
+	).Query(func(rows pgx.Rows) error {
+		var messageID, stamp string
+		_, err := pgx.ForEachRow(rows, []any{&messageID, &stamp}, func() error {
+			found(messageID, stamp)
+			return nil
+		})
+		return err
+	})
+}

@@ -1,0 +1,155 @@
+package identity
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+)
+
+// This file relates a correction that has a number of its own to the other versions of its document.
+
+// withCorrection completes the verdict on two documents of which one may correct the other.
+func (p *pair) withCorrection(r Result) Result {
+	if r.Verdict != Different {
+		r.Cites = p.link == cites || p.link == siblings
+		r.CitedBy = p.link == citedBy
+		if p.link == siblings {
+			sameNumber := *p
+			sameNumber.link = identical
+			r.Sibling = sameNumber.corrects()
+		}
+		r.Outdated = r.CitedBy && p.reversed().corrects() && p.items() != differ
+		return r
+	}
+	if p.onlyHeaders || !p.e.Numbered() || !p.l.Numbered() {
+		return r
+	}
+	correction, original := p.l, p.e
+	switch {
+	case p.mayCorrect():
+	case p.e.Corrects() && p.l.CompareIssued(p.e.issued) <= 0 && p.reversed().mayCorrect():
+		correction, original = p.e, p.l
+	default:
+		return r
+	}
+	if p.twoSuppliers() {
+		return r
+	}
+	r = p.suspect(Diff(p.e, p.l))
+	r.Suspicion = Unnamed
+	r.ByLikeness = true
+	r.Reasons = append(r.Reasons, Reason{"possible-original", fmt.Sprintf("The original of correction %s was not found. It may be %s, "+
+		"which the correction mentions or resembles. Ask the partner before you choose replace.",
+		quoted(correction.Number), quoted(original.Number))})
+	return r
+}
+
+// reversed returns the pair as if its documents had arrived in the other order.
+func (p *pair) reversed() *pair {
+	r := &pair{e: p.l, l: p.e, scope: p.scope, days: p.days, supplier: p.supplier}
+	r.link = r.numberLink()
+	return r
+}
+
+// mayCorrect reports whether the earlier document could be the original of the later one, although their numbers or types do
+// not show that.
+func (p *pair) mayCorrect() bool {
+	e, l := p.e, p.l
+	switch {
+	case !l.IsCorrection() || e.Revision == documents.RevisionCancel:
+		return false
+	case !p.whole(), p.link != unlinked, l.MentionsNumber(e.Number):
+		return true
+	case !p.near() || p.orders() == differ:
+		return false
+	}
+	sameBusiness := p.orders() == agree || p.sameDelivery() || p.totals() == agree
+	mayFollowMissingVersion := len(l.Citations()) > 0
+	return p.items() == agree || p.items() == unknown && (sameBusiness || mayFollowMissingVersion)
+}
+
+// maxMentions bounds the values of one correction that may be the number of its original.
+const maxMentions = 200
+
+// mentionsOf returns the normalised values anywhere in d that may be the number of its original. The short words of a free
+// text do not count, because they are more often quantities or dates.
+func mentionsOf(d *documents.Document) (found []string) {
+	const minWord = 4
+	seen := map[string]bool{}
+	add := func(number string) {
+		if number != "" && len(number) <= maxNumber && len(found) < maxMentions && !seen[number] {
+			seen[number] = true
+			found = append(found, docnumber.IndexForms(number)...)
+		}
+	}
+	addWords := func(text string) {
+		for word := range strings.FieldsSeq(text) {
+			if len(compact(word)) >= minWord && digitsOf(word) != "" {
+				add(word)
+			}
+		}
+	}
+	read := func(references []documents.Reference, texts []documents.Text) {
+		for _, r := range references {
+			if r.Role != "order" {
+				add(r.Number)
+			}
+		}
+		for _, t := range texts {
+			addWords(t.Text)
+		}
+	}
+	read(d.Detail.References, d.Detail.Texts)
+	for _, u := range d.Detail.Unmapped {
+		addWords(u.Value)
+	}
+	for i := range d.Detail.Parties {
+		read(d.Detail.Parties[i].References, nil)
+	}
+	for i := range d.Lines {
+		if detail := d.Lines[i].Detail; detail != nil {
+			read(detail.References, detail.Texts)
+		}
+	}
+	return set(found)
+}
+
+// Mentions returns the normalised numbers under which the original of a whole correction may be stored, besides its Lookups.
+func (f *Facts) Mentions() []string {
+	var list []string
+	if f.Whole() {
+		list = f.body.mentions
+	}
+	if len(f.Follows) == 0 {
+		return list
+	}
+	list = slices.Clone(list)
+	for _, number := range f.Follows {
+		list = append(list, docnumber.IndexForms(number)...)
+	}
+	return set(list)
+}
+
+// MentionsNumber reports whether a document number is among the Mentions.
+func (f *Facts) MentionsNumber(number string) bool {
+	return overlap(docnumber.IndexForms(number), f.Mentions())
+}
+
+// CitesOtherOrder reports whether the header cites an order that differs from the given one.
+func (f *Facts) CitesOtherOrder(order string) bool {
+	return !msgtype.ClassOf(f.Class).FromBuyer() && compareOrders(f.order, reference(order)) == differ
+}
+
+// Citations returns the numbers of the other documents that a correction cites in its header, as they were sent.
+func (f *Facts) Citations() (numbers []string) {
+	for _, c := range f.cites {
+		if c.number != f.Number {
+			numbers = append(numbers, c.number)
+		}
+	}
+	return numbers
+}

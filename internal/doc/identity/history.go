@@ -1,0 +1,121 @@
+package identity
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+)
+
+// History is what other documents show about the suppliers of two documents. The zero value shows nothing.
+type History struct {
+	Suppliers     int  // for how many the later document's partner has sent, up to ManySuppliers
+	SharedAccount bool // many suppliers ask for payment to an account of the later document, as to a billing provider's
+	BothKnown     bool // each supplier has a live document with another number
+	Concurrent    bool // the later supplier has several, and the earlier one has still sent since the first of them
+	HeldBefore    bool // a version of the later document was held for the earlier one, and has not been released
+	SideBySide    bool // the two suppliers have live documents with an equal number
+	EqualBefore   bool // those do not differ in their totals either
+}
+
+// ManySuppliers is the count from which suppliers cannot be one supplier before and after a correction.
+const ManySuppliers = 3
+
+// IssuerKeyOf returns the identifier or name of the party that numbers d, as it was sent. Stored documents are found by it, and
+// the database computes the same value; see documents.QueueOfIssuer. It does not show that two parties are one.
+func IssuerKeyOf(d *documents.Document) string {
+	if msgtype.ClassOf(d.Class).FromBuyer() {
+		return cmp.Or(d.Buyer.ID, d.Buyer.Name, d.Issuer.Value)
+	}
+	return cmp.Or(d.Supplier.ID, d.Supplier.Name, d.Issuer.Value)
+}
+
+// PartnerHistory returns the history for a document, given some posted documents of its partner and some that arrive with it. Two
+// suppliers count only if both were posted, because the new documents may have a corrected party.
+func PartnerHistory(f *Facts, posted, arriving []*Facts) History {
+	all := slices.Concat(posted, arriving)
+	h := History{Suppliers: CountSuppliers(all)}
+	if h.Suppliers < ManySuppliers {
+		h.Suppliers = CountSuppliers(posted)
+	}
+	sameAccount := slices.DeleteFunc(all, func(other *Facts) bool { return !overlap(f.accounts, other.accounts) })
+	h.SharedAccount = CountSuppliers(sameAccount) >= ManySuppliers
+	return h
+}
+
+// With adds what the live documents with the IssuerKey of each show about the suppliers of two documents.
+func (h History) With(earlier, later *Facts, ofEarlier, ofLater []*Facts) History {
+	ofEarlier, ofLater = earlier.ofSameSupplier(ofEarlier), later.ofSameSupplier(ofLater)
+	otherNumber := func(f *Facts) bool {
+		return !docnumber.MayBeSame(f.Number, earlier.Number) && !docnumber.MayBeSame(f.Number, later.Number)
+	}
+	h.BothKnown = slices.ContainsFunc(ofEarlier, otherNumber) && slices.ContainsFunc(ofLater, otherNumber)
+	others := slices.DeleteFunc(slices.Clone(ofLater), func(f *Facts) bool { return !otherNumber(f) })
+	h.Concurrent = h.BothKnown && len(others) > 1 && slices.ContainsFunc(others, func(first *Facts) bool {
+		return slices.ContainsFunc(ofEarlier, func(f *Facts) bool { return f.Sent > first.Sent })
+	})
+	for _, a := range ofEarlier {
+		for _, b := range ofLater {
+			if a.Number == b.Number && onlySuppliersDiffer(a, b) {
+				h.SideBySide = true
+				h.EqualBefore = h.EqualBefore || a.Class == later.Class && (&pair{e: a, l: b}).totals() != differ
+			}
+		}
+	}
+	return h
+}
+
+func (f *Facts) ofSameSupplier(list []*Facts) []*Facts {
+	return slices.DeleteFunc(slices.Clone(list), func(other *Facts) bool {
+		return other.Test != f.Test || issuersOf(other, f).relation != sameParty
+	})
+}
+
+// onlySuppliersDiffer reports whether one supplier could not have both of two documents with an equal number.
+func onlySuppliersDiffer(a, b *Facts) bool {
+	sameSeries := a.Class == b.Class && a.TypeCode == b.TypeCode && a.side() == b.side() && a.release == b.release
+	return sameSeries && a.DaysFrom(b) <= nearDays && issuersOf(a, b).relation < sameParty
+}
+
+// issuersOf compares the issuers of two documents of one partner, whatever their classes.
+func issuersOf(a, b *Facts) evidence {
+	sameClass := *a
+	sameClass.Class = b.Class
+	return (&pair{e: &sameClass, l: b}).supplierRelation()
+}
+
+// MayHaveOtherIssuer reports whether another document of the partner is not known to have the issuer of f.
+func (f *Facts) MayHaveOtherIssuer(other *Facts) bool {
+	return issuersOf(other, f).relation != sameParty
+}
+
+// CountSuppliers returns how many suppliers of the documents clearly differ from each other, up to ManySuppliers.
+func CountSuppliers(list []*Facts) int {
+	differ := func(a, b *Facts) bool {
+		r := issuersOf(a, b)
+		return r.relation <= likelyOther && !r.shared
+	}
+	// Suppliers that are identified in different ways cannot be compared, so each way forms a set of its own.
+	var sets [][]*Facts
+	most := 0
+	for _, f := range list {
+		compared := false
+		for i, set := range sets {
+			if !slices.ContainsFunc(set, func(known *Facts) bool { return !differ(known, f) }) {
+				sets[i] = append(set, f)
+			}
+			compared = compared || issuersOf(set[0], f).relation != unknownParty
+			most = max(most, len(sets[i]))
+		}
+		if !compared {
+			sets = append(sets, []*Facts{f})
+			most = max(most, 1)
+		}
+		if most == ManySuppliers {
+			break
+		}
+	}
+	return most
+}

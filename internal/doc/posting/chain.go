@@ -1,0 +1,104 @@
+package posting
+
+import (
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
+)
+
+// This file has the conditions for corrections that have a number of their own. Each cites its predecessor, and they may arrive
+// in any order.
+
+// narrowOriginals removes the weaker links from the related candidates. A likeness counts only if no number links the message to a
+// document of its supplier. A correction of the document with its own number cites others for another reason, such as a deposit.
+func (s *situation) narrowOriginals() {
+	byNumber := func(c Candidate) bool { return !c.Result.ByLikeness && c.oneSupplier() }
+	if slices.ContainsFunc(s.related, byNumber) {
+		s.related = slices.DeleteFunc(s.related, func(c Candidate) bool { return c.Result.ByLikeness })
+	}
+	if own := first(s.related, s.hasOwnNumber); own != nil {
+		lineage := own.Lineage
+		s.related = slices.DeleteFunc(s.related, func(c Candidate) bool {
+			return c.Result.Cites && c.Lineage != lineage && !c.Result.SharesGoods
+		})
+	}
+}
+
+// adoptSiblings makes a correction that cites the first version the same document as the live one, which cites that version too.
+func (s *situation) adoptSiblings() {
+	for i, c := range s.related {
+		isCited := func(first Candidate) bool {
+			return first.Lineage == c.Lineage && slices.Contains(s.Facts.Citations(), first.Facts.Number)
+		}
+		if c.Result.Sibling && slices.ContainsFunc(s.related, isCited) {
+			s.related[i].Result.Verdict = identity.Same
+		}
+	}
+}
+
+// hasOwnNumber reports whether c may be an earlier version under the number of the message.
+func (s *situation) hasOwnNumber(c Candidate) bool {
+	return c.Facts.Number == s.Facts.Number && c.oneSupplier() && !c.Result.ByLikeness && c.Result.Near
+}
+
+// mayBeUnnamedVersion reports whether a likeness is enough to relate c. For a held message, only the likeness that the operator
+// has seen counts.
+func (s *situation) mayBeUnnamedVersion(c Candidate) bool {
+	if o := s.Operator; o != nil && o.Held != nil {
+		return o.Held.Shown == c.ID || o.shows(c)
+	}
+	return s.Facts.IsCorrection() && s.staysLive(c) || c.Orphan && c.inForce()
+}
+
+// successor returns a correction that arrived before the message, and cites it as its original.
+func (s *situation) successor() *Candidate {
+	return first(s.related, func(c Candidate) bool {
+		return c.Result.CitedBy && c.Orphan && (c.Scope == identity.OwnPartner || c.oneSupplier())
+	})
+}
+
+// outdatedOnArrival reports whether the message is a version that its successor has already corrected. No other document may be
+// live, except the one that the message itself corrects.
+func (s *situation) outdatedOnArrival() bool {
+	next := s.successor()
+	if next == nil || !next.Result.Outdated || s.cancels() || slices.ContainsFunc(s.related, s.hasOwnNumber) {
+		return false
+	}
+	mayBeReissue := next.Facts.Revision == model.RevisionCancel && !s.revises() && !s.sentBefore(next.Stamp)
+	staysBeside := func(c Candidate) bool {
+		corrected := s.kind == matchLineage && c.Lineage == s.lineage && s.booked() == ""
+		return c.Live() && c.Lineage != next.Lineage && !corrected
+	}
+	return !mayBeReissue && !slices.ContainsFunc(s.related, staysBeside)
+}
+
+// storeBeforeSuccessor adds the message to the lineage of its successor, which also ends the original of the message.
+func (s *situation) storeBeforeSuccessor(d *Decision) {
+	next := s.successor()
+	if s.lineage != next.Lineage && s.kind == matchLineage {
+		if target, live := s.target(); live {
+			d.Ends = []uuid.UUID{target}
+		}
+	}
+	if len(d.Ends) == 0 {
+		d.Matched = next.Lineage
+	}
+	d.Under = next.Lineage
+	d.Original = next.ref()
+	d.EndedBy = next
+	d.Note = NoteCorrected
+}
+
+// leavesSuccessorBeside reports whether applying the message would leave two versions in force.
+func (s *situation) leavesSuccessorBeside() bool {
+	next := s.successor()
+	return s.kind == matchLineage && next != nil && next.Lineage != s.lineage
+}
+
+func (s *situation) holdBesideSuccessor(d *Decision) {
+	s.hold(d, identity.Correction, identity.Reason{Code: "cited-by-correction", Text: "A correction that arrived earlier cites " +
+		"this one as its original, so this one is not the last version. Ask the partner."})
+}

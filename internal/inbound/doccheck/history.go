@@ -1,0 +1,216 @@
+package doccheck
+
+import (
+	"context"
+	"slices"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/platform/pgtx"
+)
+
+// This file gathers what a partner has sent before: its suppliers, the documents of each, and its control references. Each
+// lookup is bounded. One that misses something can only cause a hold.
+
+const (
+	sampledIssuers      = 12   // of a partner
+	sampledArrivals     = 1000 // the messages of an interchange that are searched for further issuers
+	documentsPerIssuer  = 50
+	sampledInterchanges = 50
+)
+
+// issuerRef is a partner's identity.Facts.IssuerKey.
+type issuerRef struct{ partner, key string }
+
+// history caches the lookups of a matcher.
+type history struct {
+	issuers  map[string][]*identity.Facts       // by partner: a document of each
+	arriving map[*Interchange][]*identity.Facts // a message of each issuer
+	latest   map[issuerRef][]*documents.Candidate
+	live     map[issuerRef][]*identity.Facts // the summaries of the live ones among latest
+	partners map[partnerAccounts]identity.History
+	counting map[partnerSender]posting.Counting
+	heldFor  map[comparedPair]bool // see queueHeldVersions
+}
+
+type partnerAccounts struct {
+	interchange *Interchange
+	issuer      string
+	account     string
+}
+
+type partnerSender struct{ partner, sender string }
+
+func newHistory() history {
+	return history{issuers: map[string][]*identity.Facts{}, arriving: map[*Interchange][]*identity.Facts{},
+		latest: map[issuerRef][]*documents.Candidate{}, live: map[issuerRef][]*identity.Facts{},
+		partners: map[partnerAccounts]identity.History{}, counting: map[partnerSender]posting.Counting{}, heldFor: map[comparedPair]bool{}}
+}
+
+// partnerHistory returns what the partner's suppliers show about a message. It sends no statement unless one of the partner's
+// candidates has another issuer.
+func (m *matcher) partnerHistory(ctx context.Context, tx *pgtx.Tx, x *message) (h identity.History, err error) {
+	key := partnerAccounts{x.Interchange, x.facts.IssuerKey, slices.Concat(x.facts.Accounts(), []string{""})[0]}
+	if h = m.history.partners[key]; h.Suppliers == identity.ManySuppliers {
+		return h, nil
+	}
+	var posted []*identity.Facts
+	for _, c := range m.candidatesOf(x) {
+		if (!c.foreign || c.Partner == x.Owner.ID) && len(posted) < sampledIssuers {
+			posted = append(posted, c.Facts)
+		}
+	}
+	if !slices.ContainsFunc(posted, x.facts.MayHaveOtherIssuer) && len(posted) < sampledIssuers {
+		return h, nil
+	}
+	if err := m.sampleIssuers(ctx, tx, x); err != nil {
+		return h, err
+	}
+	h = identity.PartnerHistory(x.facts, append(posted, m.history.issuers[x.Owner.ID]...), m.history.arriving[x.Interchange])
+	if h.Suppliers < identity.ManySuppliers { // payees and the buyers of self-billed invoices share an issuer key
+		own := issuerRef{x.Owner.ID, x.facts.IssuerKey}
+		if m.queueLatest(tx, own); tx.Batch.Len() > 0 {
+			err = wrap("look up the documents of a supplier", tx.Flush(ctx))
+		}
+		h = identity.PartnerHistory(x.facts, slices.Concat(posted, m.history.issuers[x.Owner.ID], m.history.live[own]),
+			m.history.arriving[x.Interchange])
+	}
+	m.history.partners[key] = h
+	return h, err
+}
+
+// sampleIssuers finds some of the issuers of the message's partner and of its interchange.
+func (m *matcher) sampleIssuers(ctx context.Context, tx *pgtx.Tx, x *message) error {
+	if m.history.arriving[x.Interchange] == nil {
+		var list []*identity.Facts
+		for _, i := range x.Posts[:min(len(x.Posts), sampledArrivals)] {
+			f, err := x.Identities.summary(int(i))
+			if err != nil {
+				return err
+			}
+			if len(list) < sampledIssuers && !slices.ContainsFunc(list, func(o *identity.Facts) bool { return !f.MayHaveOtherIssuer(o) }) {
+				list = append(list, f)
+			}
+		}
+		m.history.arriving[x.Interchange] = list
+	}
+	partner := x.Owner.ID
+	if _, asked := m.history.issuers[partner]; asked {
+		return nil
+	}
+	m.history.issuers[partner] = nil
+	documents.QueueIssuers(tx.Batch, partner, sampledIssuers, func(d *documents.Candidate) {
+		if d.Test == x.facts.Test {
+			m.history.issuers[partner] = append(m.history.issuers[partner], newCandidate(m.Host, d).Facts)
+		}
+	})
+	return wrap("look up the suppliers of a partner", tx.Flush(ctx))
+}
+
+// queueLatest queues the lookup of an issuer's latest documents, unless they are known.
+func (m *matcher) queueLatest(tx *pgtx.Tx, ref issuerRef) {
+	if _, asked := m.history.latest[ref]; asked {
+		return
+	}
+	m.history.latest[ref] = nil
+	documents.QueueOfIssuer(tx.Batch, ref.partner, ref.key, documentsPerIssuer, func(d *documents.Candidate) {
+		m.history.latest[ref] = append(m.history.latest[ref], d)
+		if d.Live {
+			m.history.live[ref] = append(m.history.live[ref], newCandidate(m.Host, d).Facts)
+		}
+	})
+}
+
+// resolveSuspects compares x again with the candidates that the documents of the two suppliers may tell apart.
+func (m *matcher) resolveSuspects(ctx context.Context, tx *pgtx.Tx, x *message, h identity.History, list []compared) error {
+	own := issuerRef{x.Owner.ID, x.facts.IssuerKey}
+	asked := len(m.history.latest)
+	for _, c := range list {
+		if c.result.AsksHistory() {
+			m.queueLatest(tx, own)
+			m.queueLatest(tx, issuerRef{c.Partner, c.Facts.IssuerKey})
+		}
+	}
+	if len(m.history.latest) > asked {
+		if err := tx.Flush(ctx); err != nil {
+			return wrap("look up the documents of a supplier", err)
+		}
+	}
+	for i, c := range list {
+		if c.result.AsksHistory() {
+			ofEarlier := m.history.live[issuerRef{c.Partner, c.Facts.IssuerKey}]
+			list[i].result = m.withHeld(h, x, c.candidate).With(c.Facts, x.facts, ofEarlier, m.history.live[own]).Compare(c.Facts, x.facts, c.scope)
+		}
+	}
+	return nil
+}
+
+// queueHeldVersions finds the documents for which versions of a message were held, if its candidates have other issuers.
+func (m *matcher) queueHeldVersions(b *pgx.Batch) error {
+	var refs []postRef
+	var partners, numbers, keys, suppliers columns.Column
+	err := m.eachMessage(func(x *message) error {
+		if slices.ContainsFunc(m.candidates[x.group], func(c *candidate) bool { return x.facts.MayHaveOtherIssuer(c.Facts) }) {
+			refs = append(refs, x.ref)
+			partners.Text(x.Owner.ID)
+			numbers.Text(x.profile.Number)
+			keys.Bytes(x.key[:])
+			suppliers.Text(x.profile.SupplierName)
+		}
+		return nil
+	})
+	if len(refs) == 0 {
+		return err
+	}
+	columns.Queue(b, `
+		select k.place, h.original_id
+		from unnest((select $1::text[]), (select $2::text[]), (select $3::bytea[]), (select $4::text[]))
+			with ordinality as k (partner_id, number, stored_key, supplier, place)
+		cross join lateral (
+			select original_id from document_decision
+			where partner_id = k.partner_id collate "C" and number = k.number and action = 'hold'
+				and stored_key = k.stored_key and supplier = k.supplier and original_id is not null
+			limit 100) as h`, &partners, &numbers, &keys, &suppliers,
+	).Query(func(rows pgx.Rows) error {
+		var place int
+		var original uuid.UUID
+		_, err := pgx.ForEachRow(rows, []any{&place, &original}, func() error {
+			m.history.heldFor[comparedPair{refs[place-1], original}] = true
+			return nil
+		})
+		return err
+	})
+	return err
+}
+
+// withHeld adds whether a version of x was held for c or for another revision of c.
+func (m *matcher) withHeld(h identity.History, x *message, c *candidate) identity.History {
+	heldFor := func(id uuid.UUID) bool { return m.history.heldFor[comparedPair{x.ref, id}] }
+	h.HeldBefore = heldFor(c.ID) || c.Lineage != nil && slices.ContainsFunc(c.Lineage.Documents, heldFor)
+	return h
+}
+
+// counting returns what the sender's latest interchanges show about its control references.
+func (m *matcher) counting(ctx context.Context, tx *pgtx.Tx, x *message) (posting.Counting, error) {
+	key := partnerSender{x.Owner.ID, x.facts.Sender}
+	if counting, asked := m.history.counting[key]; asked {
+		return counting, nil
+	}
+	var stamps []string
+	documents.QueueStamps(tx.Batch, key.partner, sampledInterchanges, func(messageID, stamp string) {
+		if dedup.SenderOf(messageID) == key.sender {
+			stamps = append(stamps, stamp)
+		}
+	})
+	if err := tx.Flush(ctx); err != nil {
+		return posting.CountingUnknown, wrap("look up the control references of a partner", err)
+	}
+	m.history.counting[key] = posting.CountingOf(stamps)
+	return m.history.counting[key], nil
+}
