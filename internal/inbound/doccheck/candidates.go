@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
@@ -41,6 +42,7 @@ type candidate struct {
 	rows          int                 // its lines and packages
 	sharedKeys    int                 // the shipment keys by which it was found
 	blocking      []documents.Finding // those of the accounts-payable checks; known only with the whole facts
+	looksLikeList bool                // see model.LooksLikeInvoiceList
 	messageID     string
 	messageIndex  int
 	messageSHA256 [32]byte
@@ -60,6 +62,7 @@ func newCandidate(host Host, d *documents.Candidate) *candidate {
 		rows:      d.LineCount + d.PackageCount,
 		messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256,
 	}
+	c.looksLikeList = model.LooksLikeInvoiceList(&d.Document)
 	c.Facts.Sender, c.Facts.Sent = dedup.SenderOf(d.MessageID), sentOn(c.Facts.Format, d.Stamp, d.Received)
 	return c
 }
@@ -87,12 +90,16 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	var unmapped unmappedLookup[int]  // by group
 	var renumbered renumberedLookup
 	var held heldLookup
+	var ofListType []post
 	keys, probes := map[dedup.GuardRef]bool{}, map[dedup.GuardRef]bool{}
 	asked, own := map[groupNumber]bool{}, map[groupPartner]bool{}
 	err := m.eachMessage(func(x *message) error {
 		group := m.groups[x.group]
 		if keys[x.ownRef()], keys[x.separateKey()] = true, true; group.claimed {
 			claimed = append(claimed, x.ownRef())
+		}
+		if hasListType(x.facts) {
+			ofListType = append(ofListType, x.post)
 		}
 		shipments.add(x.group, x)
 		unmapped.add(x.group, x)
@@ -165,6 +172,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		return err
 	}
 	if err := shipments.readUnindexed(ctx, s.Conn, m.Host, unindexed, add); err != nil {
+		return err
+	}
+	if err := m.findInvoiceLists(ctx, s.Conn, ofListType); err != nil {
 		return err
 	}
 	m.crowded = shipments.crowded()

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/internal/doc/difference"
@@ -34,6 +36,8 @@ type matcher struct {
 	repeatsLast map[postRef]bool         // see loadSeries
 	renumbered  map[postRef]*posting.Ref // see renumberedLookup
 	unchanged   map[postRef]*candidate   // see findUnchanged
+
+	invoiceLists map[uuid.UUID]bool // by document; see findInvoiceLists
 
 	heldCopies    map[postRef][]posting.HeldCopy // see heldLookup
 	resentBatches map[*Interchange][]string      // see findResentBatches

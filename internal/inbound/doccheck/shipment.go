@@ -155,7 +155,7 @@ type groupIndex struct {
 func (m *matcher) candidatesOf(x *message) []*candidate {
 	all := m.candidates[x.group]
 	if len(all) <= largeGroup || len(x.facts.Shipment) == 0 || x.revises() {
-		return all
+		return m.withoutOtherRange(x, all)
 	}
 	if m.index == nil || m.index.group != x.group {
 		m.index = &groupIndex{group: x.group, positions: map[uint64][]int{}}
