@@ -132,7 +132,7 @@ test-race: setup ## Run the concurrent tests of the receiving path with the race
 	$(GO_RACE) $(RACE_PACKAGES) && exit $${failed:-0}
 
 test-long: setup tools long-tools ## Run the packages that have long tests: drills, real ERPs, the largest inputs and the manual's commands
-	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE) $(or $(PACKAGES),$(LONG_PACKAGES)) || failed=1; \
+	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE)'|^TestNoStepBack' $(or $(PACKAGES),$(LONG_PACKAGES)) || failed=1; \
 	$(GO_TEST) -tags $(LONG_TAGS) -count=1 -p 1 -run $(IDLE) $(or $(PACKAGES),$(IDLE_PACKAGES)) && exit $${failed:-0}
 
 test-race-all: setup tools ## Run the tests of all concurrent code with the race detector
@@ -143,6 +143,9 @@ test-race-all: setup tools ## Run the tests of all concurrent code with the race
 
 test-sweep: setup ## Send every pair of a document and its changed resend through a gateway (CI sends 1%)
 	@$(GO_TEST) -tags $(TAGS) -count=1 -timeout 4h ./test/identity -run '^TestSweep$$' -sweep 1
+
+test-previous: setup ## Send one simulated trade to the previous release and to this build, and fail on new silent errors (ARGS='-seed 2')
+	@$(DEV) use_tmpfs && $(LONG_TEST) -vet=off ./test/trade -run '^TestNoStepBack' $(ARGS)
 
 test-plain: setup ## Run the untagged tests without any build settings
 	go test -count=1 ./...
@@ -202,7 +205,7 @@ tools: ## Install the external tools that the integration tests need
 	@test/install
 
 # The weekly job in .github/workflows/ci.yml lists the same parts.
-ALL_PARTS := platforms test-plain test-long test-race-all test-sweep interop-as2 interop-as4 interop-edi big-invoices big-mail bench-growth
+ALL_PARTS := platforms test-plain test-long test-race-all test-sweep test-previous interop-as2 interop-as4 interop-edi big-invoices big-mail bench-growth
 PARTS     ?= $(ALL_PARTS)
 
 release-check: ## Run the checks that CI omits, and print a summary (PARTS='platforms interop-as2' selects some)

@@ -3,6 +3,7 @@
 package identity_test
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -56,15 +57,16 @@ func TestInvoiceWithAnotherRemitToPartyOrSupplierIsHeld(t *testing.T) {
 	}
 }
 
-func TestAnotherIssuerShowsAnotherDocumentOnlyWithOtherBusiness(t *testing.T) {
+func TestAnotherIssuerShowsAnotherDocumentOnlyWithHistoryAndOtherBusiness(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.eachDocument(func(s sample) {
 		if class := msgtype.ClassOf(s.typ.Class); s.typ.Class == "" || class.Series {
 			return
 		}
+		r.forgetHistory()
 		serial := r.next()
-		first := r.expect(posted, s.text(header{reference: serial}, serial, original))
+		r.expect(posted, s.text(header{reference: serial}, serial, original))
 		for _, as := range []int{original, copied, replacement} {
 			r.expect(held, s.withOtherIssuer().text(header{reference: r.next(), day: 1}, serial, as))
 		}
@@ -73,8 +75,21 @@ func TestAnotherIssuerShowsAnotherDocumentOnlyWithOtherBusiness(t *testing.T) {
 			corrected := s.withOtherIssuer().replace(goods, "36", "48", "12", "16").without(order)
 			r.expect(held, corrected.text(header{reference: r.next(), day: 1}, serial, as))
 		}
-		other := s.withOtherIssuer().replace(goods, "#", "#9", "36", "48", "12", "16", "9520000001018", "9520000001186", "061414100231", "061414100248").replace(order, "#", "#9").without(label)
-		r.expect(posted, other.replace("other", "#", "#9").text(header{reference: r.next(), day: 1}, serial, original))
+		other := s.withOtherIssuer().replace(goods, "#", "#9", "36", "48", "12", "16", "9520000001018", "9520000001186", "061414100231", "061414100248").replace(order, "#", fmt.Sprint(r.next())).without(label)
+		other = other.replace("other", "#", "#9")
+		r.expect(held, other.text(header{reference: r.next(), day: 1}, serial, original))
+
+		r.forgetHistory()
+		r.introduce(s, "")
+		r.introduce(other, "")
+		r.introduce(other.withOtherIssuer(), "") // two alone may be one supplier before and after a change of name
+		serial = r.next()
+		r.expect(posted, s.text(header{reference: serial}, serial, original))
+		r.expect(held, s.withOtherIssuer().text(header{reference: r.next(), day: 1}, serial, original))
+
+		serial = r.next()
+		first := r.expect(posted, s.text(header{reference: serial}, serial, original))
+		r.expect(posted, other.text(header{reference: r.next(), day: 1}, serial, original))
 		if n := r.live(first); n != 2 {
 			t.Errorf("%s: %d documents are live, want 2", s.typ.Name, n)
 		}

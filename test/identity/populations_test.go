@@ -43,7 +43,8 @@ func (p *population) add(text string) {
 	}
 }
 
-// Every supplier numbers its documents from 1, on the same day. Half of them sell an item of one small catalogue.
+// Every supplier numbers its documents from 1, on the same day, after one earlier document. Half of them sell an item of one
+// small catalogue.
 func TestManySuppliersBehindOnePartnerArePosted(t *testing.T) {
 	t.Parallel()
 	p, random := newPopulation(t), rand.New(rand.NewPCG(100, 3))
@@ -51,19 +52,24 @@ func TestManySuppliersBehindOnePartnerArePosted(t *testing.T) {
 		if s.typ.Class == "" {
 			return
 		}
-		numbers := p.next()
-		for i := range *populationSize {
-			supplier, quantity := i/3, 1+random.IntN(500)
-			own := s.edit(func(_, _ int, v *value) {
+		of := func(supplier int) sample {
+			return s.edit(func(_, _ int, v *value) {
 				if strings.HasPrefix(v.meaning, issuer) && len(v.text) > 4 {
 					v.text = fmt.Sprintf("%03d%s", 100+supplier, v.text[3:])
 				}
 			})
+		}
+		for supplier := range (*populationSize + 2) / 3 {
+			p.introduce(of(supplier), "")
+		}
+		numbers := p.next()
+		for i := range *populationSize {
+			supplier, quantity := i/3, 1+random.IntN(500)
 			item := "#"
 			if supplier%2 == 0 {
 				item = fmt.Sprint(random.IntN(50))
 			}
-			own = own.replace(number, "#", fmt.Sprint(numbers, "-", i%3)).
+			own := of(supplier).replace(number, "#", fmt.Sprint(numbers, "-", i%3)).
 				replace(goods, "#", item, "12", fmt.Sprint(quantity), "36", fmt.Sprint(3*quantity), "9520000001018", "", "061414100231", "")
 			serial := p.next()
 			p.add(own.text(header{reference: serial}, serial, original))
@@ -183,19 +189,17 @@ func TestManyStoresOnOneConsignmentArePosted(t *testing.T) {
 func TestCarriersNumberEndsNoOtherAdvice(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	for _, c := range []struct {
-		store, quantity int
-		want            string
-	}{{9, 30, posted}, {9, 4, held}, {1, 30, held}, {1, 4, held}} {
+	// Each replacement has the order and the item of the first advice, which could therefore be its original.
+	for _, c := range []struct{ store, quantity int }{{9, 30}, {9, 4}, {1, 30}, {1, 4}} {
 		r.eachConsignment(func(typ string, first consignment) {
 			n1 := r.expect(posted, first.text(typ, r.next()))
 			second := first
 			second.function = "5"
 			second.number = r.next()
 			second.store, second.quantity = c.store, c.quantity
-			r.expect(c.want, second.text(typ, r.next()))
-			if want := map[string]int{posted: 2, held: 1}[c.want]; r.live(n1) != want {
-				t.Errorf("%s, %+v: %d advices are live, want %d", typ, second, r.live(n1), want)
+			r.expect(held, second.text(typ, r.next()))
+			if n := r.live(n1); n != 1 {
+				t.Errorf("%s, %+v: %d advices are live, want 1", typ, second, n)
 			}
 		})
 	}

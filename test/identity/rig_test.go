@@ -77,6 +77,21 @@ func (r *rig) next() int {
 	return r.serial
 }
 
+// forgetHistory replaces the partner by one of another organisation, which has sent nothing.
+func (r *rig) forgetHistory() {
+	p, n := *r.partner, r.next()
+	p.ID = fmt.Sprint("hub-", n)
+	p.Organisation = fmt.Sprint("home-", n)
+	r.partner = &p
+}
+
+// introduce gives the issuer of a document a history: it sends another of its documents, under another number.
+func (r *rig) introduce(s sample, sender string) result {
+	r.t.Helper()
+	serial := r.next()
+	return r.send(s.text(header{sender: sender, reference: serial}, serial, original))
+}
+
 // set changes control_reference, as an operator does.
 func (r *rig) set(setting string) {
 	p := *r.partner
@@ -145,7 +160,7 @@ func (r *rig) expect(want, text string) result {
 
 func (r *rig) alert(id uuid.UUID) *dedup.Alert {
 	r.t.Helper()
-	a, err := dedup.Alerts{Pool: r.Pool}.Get(r.t.Context(), "hub", id)
+	a, err := dedup.Alerts{Pool: r.Pool}.Get(r.t.Context(), r.partner.ID, id)
 	if err != nil || a == nil {
 		r.t.Fatalf("alert %s: %v", id, err)
 	}
@@ -175,7 +190,8 @@ func (r *rig) decide(choice gateway.Choice) {
 func (r *rig) live(first result) (n int) {
 	r.t.Helper()
 	err := r.Pool.QueryRow(r.t.Context(), `select count(*) from document
-		where partner_id = 'hub' and document_id >= $1 and superseded_by is null and cancelled_by is null`, first.document).Scan(&n)
+		where partner_id = $1 and document_id >= $2 and superseded_by is null and cancelled_by is null`,
+		r.partner.ID, first.document).Scan(&n)
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -154,6 +154,18 @@ func (s sample) has(meaning string) bool {
 	})
 }
 
+// identifiers returns the values with a meaning, apart from qualifiers, codes and other values that are too short to identify.
+func (s sample) identifiers(meaning string) (list []string) {
+	for _, l := range s.lines {
+		for _, v := range l.values {
+			if v.meaning == meaning && len(v.text) > 4 {
+				list = append(list, v.text)
+			}
+		}
+	}
+	return list
+}
+
 // The functions of a message.
 const (
 	original = iota

@@ -164,6 +164,7 @@ type resend struct {
 	sameReference bool
 	as            int
 	setting       string
+	hasHistory    bool // the partner has sent an earlier document of each issuer, and otherwise nothing
 }
 
 func (c *resend) class() *msgtype.Class { return msgtype.ClassOf(c.first.typ.Class) }
@@ -179,6 +180,19 @@ func (c *resend) sharesOrder() bool {
 		}
 	}
 	return false
+}
+
+// issuersDiffer reports whether neither document's issuer has a name or identifier of a party that issued the other.
+func (c *resend) issuersDiffer() bool {
+	named := func(a, b sample) bool {
+		own := a.identifiers(issuer)
+		if len(own) == 0 {
+			own = a.identifiers(issuer + ".2")
+		}
+		others := slices.Concat(b.identifiers(issuer), b.identifiers(issuer+".2"))
+		return slices.ContainsFunc(own, func(id string) bool { return slices.Contains(others, id) })
+	}
+	return !named(c.first, c.second) && !named(c.second, c.first)
 }
 
 // keepsShape reports whether the second message has the same values as the first, some of them altered, and the same function
@@ -207,14 +221,17 @@ var bothLive = []reason{
 	}},
 	{"Another year", func(c *resend) bool { return c.touches(year) }},
 	{"Another kind", func(c *resend) bool { return c.touches(kind, release) }},
-	{"Another issuer and other business", func(c *resend) bool {
+	{"Another supplier", func(c *resend) bool {
+		if !c.hasHistory || !c.unmapped() && !c.issuersDiffer() {
+			return false
+		}
 		// An amount is enough only between two originals that name a supplier, or that have no items.
 		hasItems := slices.ContainsFunc(c.first.lines, func(l line) bool {
 			return slices.ContainsFunc(l.values, func(v value) bool { return v.meaning == goods && strings.Contains(v.text, "#") })
 		})
 		amountSuffices := c.as == original && (c.first.has(issuer) || c.second.has(issuer)) || !hasItems
 		otherGoods := c.touches(goods) && (amountSuffices || strings.Contains(c.name, "#"))
-		// Without an order, the same plain goods from another issuer on another day look like a second franchisee's fee.
+		// Without an order, the same plain goods from another known issuer on another day are a second franchisee's fee.
 		otherDay := c.as == original && c.touches(issuer) && c.touches(date) && !c.first.has(order)
 		otherBusiness := otherGoods && !c.sharesOrder() || otherDay || c.unmapped() && !c.only(sender, sent)
 		return c.touches(issuer, sender) && otherBusiness
@@ -256,6 +273,7 @@ func (c *resend) explain(reasons []reason) string {
 
 // run sends both documents, and returns the outcome or its reason. It returns a fault if the outcome is wrong.
 func (c *resend) run(r *rig) (outcome, fault string) {
+	r.forgetHistory()
 	serial := r.next()
 	before, after := header{reference: serial}, header{reference: serial, day: 1}
 	if !c.sameReference {
@@ -265,6 +283,10 @@ func (c *resend) run(r *rig) (outcome, fault string) {
 		after.sender = "9520001000027"
 	}
 	r.partner.Policy.ControlReference = c.setting
+	if c.hasHistory {
+		r.introduce(c.first, before.sender)
+		r.introduce(c.second, after.sender)
+	}
 	first := r.send(c.first.text(before, serial, original))
 	if first.outcome == rejected {
 		return rejected, ""
@@ -317,7 +339,12 @@ func resendsOf(s sample, random *rand.Rand) (list []resend) {
 		}
 		for _, setting := range settings {
 			for _, as := range functions {
-				list = append(list, resend{c, first, second, true, as, setting}, resend{c, first, second, false, as, setting})
+				for _, sameReference := range []bool{true, false} {
+					list = append(list, resend{c, first, second, sameReference, as, setting, false})
+				}
+				if c.touches(issuer, sender) {
+					list = append(list, resend{c, first, second, false, as, setting, true})
+				}
 			}
 		}
 	}
@@ -351,7 +378,8 @@ func TestSweep(t *testing.T) {
 					for _, c := range part {
 						outcome, fault := c.run(r)
 						if fault != "" {
-							t.Errorf("%s: %s (same reference %v, function %d, %s)", fault, c.name, c.sameReference, c.as, c.setting)
+							t.Errorf("%s: %s (same reference %v, function %d, %s, history %v)", fault, c.name, c.sameReference, c.as, c.setting,
+								c.hasHistory)
 							outcome = "FAULT: " + fault
 						}
 						mu.Lock()

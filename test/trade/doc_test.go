@@ -3,10 +3,12 @@
 //
 //	truth     the suppliers, their documents and each document's versions
 //	formats   a version as EDIFACT, X12 or UBL
-//	wire      envelopes, batches, retries, delays, wrong clocks and reset counters
+//	wire      envelopes, batches, retries, delays, wrong clocks and control references
 //	rig       the gateway, its workers, its queue and the purge
 //	consumer  the reader of the event feed
 //	operator  the decisions of a person who knows the truth
 //	oracle    the verdict on each document
+//	excuses   the wrong results that no receiver could avoid
+//	release   the same trade through the previous release and this build
 //	report    the counts, and the history of each failure
 package trade_test

@@ -54,6 +54,76 @@ func (m *message) statedDate() time.Time {
 	return m.dated.Truncate(time.Minute)
 }
 
+// statedLines returns the lines in the message. A converter writes the freight as a line.
+func (m *message) statedLines() []line {
+	if m.document.supplier.goods == noLines {
+		return nil
+	}
+	lines := m.lines()
+	if !m.converted {
+		return lines
+	}
+	for i, l := range lines {
+		if l.text == "" && m.document.describesGoods {
+			lines[i] = line{text: fmt.Sprint("Carton of size ", l.price), quantity: l.quantity, price: l.price}
+		}
+	}
+	if m.freight > 0 {
+		lines = append(lines, line{text: "Freight", quantity: 1, price: m.freight})
+	}
+	return lines
+}
+
+// statedOrder returns the order that the message cites.
+func (m *message) statedOrder() string {
+	if m.converted && m.order() != "" && m.document.respellsOrder {
+		return "PO " + m.order()
+	}
+	return m.order()
+}
+
+// citations returns the references of a correction to its predecessor, for the header and for the first line.
+func (m *message) citations(byClass map[string][3]string) (header, onLine text) {
+	formats := byClass[m.document.class]
+	usual, itself, afterItself := formats[0], formats[1], formats[2]
+	switch s := m.document.supplier; {
+	case s.citing == citesItself:
+		header.add(itself, m.number())
+		header.addIf(afterItself, m.cites)
+	case s.citing == citesOnLine && s.goods != noLines && !m.withoutParties:
+		onLine.addIf(usual, m.cites)
+	default:
+		header.addIf(usual, m.cites)
+	}
+	return header, onLine
+}
+
+// The formats of a reference to the predecessor, of a reference to the document itself, and of the first after the second.
+var (
+	edifactCitations = map[string][3]string{
+		invoice:  {"RFF+IV:%s", "RFF+IV:%s", "RFF+OI:%s"},
+		despatch: {"RFF+AAK:%s", "RFF+DQ:%s", "RFF+ACW:%s"},
+		order:    {"RFF+ACW:%s", "RFF+ON:%s", "RFF+ACW:%s"},
+	}
+	x12Citations = map[string][3]string{
+		invoice:  {"REF*OI*%s", "REF*IV*%s", "REF*OI*%s"},
+		despatch: {"REF*SI*%s", "REF*PK*%s", "REF*SI*%s"},
+		order:    {"REF*OP*%s", "REF*PO*%s", "REF*OP*%s"},
+	}
+)
+
+const (
+	ublInvoiceCitation = "<a:BillingReference><a:InvoiceDocumentReference><b:ID>%s</b:ID></a:InvoiceDocumentReference></a:BillingReference>"
+	ublAdviceCitation  = "<a:AdditionalDocumentReference><b:ID>%s</b:ID><b:DocumentTypeCode>351</b:DocumentTypeCode>" +
+		"</a:AdditionalDocumentReference>"
+)
+
+var ublCitations = map[string][3]string{
+	invoice:  {ublInvoiceCitation, ublInvoiceCitation, ublInvoiceCitation},
+	despatch: {ublAdviceCitation, strings.Replace(ublAdviceCitation, "351", "270", 1), ublAdviceCitation},
+	order:    {1: "<a:AdditionalDocumentReference><b:ID>%s</b:ID></a:AdditionalDocumentReference>"},
+}
+
 // render returns the bytes of a transmission.
 func (t *transmission) render() string {
 	switch t.format {
@@ -66,27 +136,28 @@ func (t *transmission) render() string {
 	}
 	return fmt.Sprintf(`<StandardBusinessDocument xmlns="http://www.unece.org/cefact/namespaces/StandardBusinessDocumentHeader">`+
 		`<StandardBusinessDocumentHeader><Sender><Identifier>%s</Identifier></Sender><Receiver><Identifier>0088:%s</Identifier>`+
-		`</Receiver><DocumentIdentification><InstanceIdentifier>%d</InstanceIdentifier><CreationDateAndTime>%s`+
+		`</Receiver><DocumentIdentification><InstanceIdentifier>%s</InstanceIdentifier><CreationDateAndTime>%s`+
 		`</CreationDateAndTime></DocumentIdentification></StandardBusinessDocumentHeader>%s</StandardBusinessDocument>`,
-		t.channel.address(), homeGLN, t.reference, t.stamped.Format(time.RFC3339), t.messages[0].ubl())
+		t.channel.address(), homeGLN, t.controlReference(), t.stamped.Format(time.RFC3339), t.messages[0].ubl())
 }
 
 func (t *transmission) edifact() string {
 	var out text
-	out.add("UNB+UNOC:3+%s:ZZ+HOME:ZZ+%s+%d", t.channel.address(), t.stamped.Format("060102:1504"), t.reference)
+	out.add("UNB+UNOC:3+%s:ZZ+HOME:ZZ+%s+%s", t.channel.address(), t.stamped.Format("060102:1504"), t.controlReference())
 	for i, m := range t.messages {
 		body := m.edifact()
 		out.add("UNH+%d+%s:D:01B:UN", i+1, map[string]string{invoice: "INVOIC", despatch: "DESADV", order: "ORDERS"}[m.document.class])
 		out = append(out, body...)
 		out.add("UNT+%d+%d", len(body)+2, i+1)
 	}
-	out.add("UNZ+%d+%d'", len(t.messages), t.reference)
+	out.add("UNZ+%d+%s'", len(t.messages), t.controlReference())
 	return strings.Join(out, "'")
 }
 
 func (m *message) edifact() (out text) {
-	d, p, l := m.document, m.party, m.line
-	out.add("BGM+%d+%s+%d", map[string]int{invoice: 380, despatch: 351, order: 220}[d.class], d.number,
+	d, p := m.document, m.party
+	cited, citedOnLine := m.citations(edifactCitations)
+	out.add("BGM+%d+%s+%d", map[string]int{invoice: 380, despatch: 351, order: 220}[d.class], m.number(),
 		map[string]int{original: 9, replacement: 5, cancellation: 1}[m.function])
 	if d.supplier.dating == statesDate {
 		out.add("DTM+137:%s:102", m.statedDate().Format("20060102"))
@@ -94,6 +165,7 @@ func (m *message) edifact() (out text) {
 		out.add("DTM+137:%s:203", m.statedDate().Format("200601021504"))
 	}
 	if m.withoutParties {
+		out = append(out, cited...)
 		if d.class != despatch {
 			out.add("UNS+S")
 		}
@@ -102,7 +174,8 @@ func (m *message) edifact() (out text) {
 	if d.class == despatch {
 		out.add("DTM+11:%s:102", d.versions[0].made.Format("20060102"))
 	}
-	out.addIf("RFF+ON:%s", d.order)
+	out.addIf("RFF+ON:%s", m.order())
+	out = append(out, cited...)
 	issuer, recipient, id := "SU", "BY", ""
 	if d.class == order {
 		issuer, recipient = recipient, issuer
@@ -124,11 +197,18 @@ func (m *message) edifact() (out text) {
 	} else {
 		out.add("CUX+2:EUR:%d", map[string]int{invoice: 4, order: 9}[d.class])
 	}
-	if d.supplier.goods != noLines {
-		out.addIf("LIN+1++%s:SA", l.item)
-		out.addIf("LIN+1++%s:EN", l.gtin)
-		if l.text != "" {
-			out.add("LIN+1")
+	if m.freight > 0 {
+		out.add("ALC+C++++FC")
+		out.add("MOA+23:%d", m.freight)
+	}
+	for i, l := range m.statedLines() {
+		switch {
+		case l.item != "":
+			out.add("LIN+%d++%s:SA", i+1, l.item)
+		case l.gtin != "":
+			out.add("LIN+%d++%s:EN", i+1, l.gtin)
+		default:
+			out.add("LIN+%d", i+1)
 			out.add("IMD+F++:::%s", l.text)
 		}
 		out.add("QTY+%d:%d:PCE", map[string]int{invoice: 47, despatch: 12, order: 21}[d.class], l.quantity)
@@ -138,12 +218,15 @@ func (m *message) edifact() (out text) {
 		if d.class != despatch {
 			out.add("PRI+AAA:%d", l.price)
 		}
+		if i == 0 {
+			out = append(out, citedOnLine...)
+		}
 	}
 	if d.class != despatch {
 		out.add("UNS+S")
 	}
 	if d.class == invoice {
-		out.add("MOA+77:%d", l.quantity*l.price)
+		out.add("MOA+77:%d", m.total())
 	}
 	return out
 }
@@ -167,24 +250,29 @@ func (t *transmission) x12() string {
 }
 
 func (m *message) x12() (out text) {
-	d, p, l := m.document, m.party, m.line
+	d, p := m.document, m.party
+	cited, citedOnLine := m.citations(x12Citations)
 	purpose := map[string]string{original: "00", replacement: "05", cancellation: "01"}[m.function]
-	date, cited := m.statedDate().Format("20060102"), d.order
+	date, citedOrder := m.statedDate().Format("20060102"), m.order()
 	if m.withoutParties {
-		cited = ""
+		citedOrder = ""
 	}
 	switch d.class {
 	case invoice:
-		out.add("BIG*%s*%s**%s***DI*%s", date, d.number, cited, purpose)
+		out.add("BIG*%s*%s**%s***DI*%s", date, m.number(), citedOrder, purpose)
 	case despatch:
-		out.add("BSN*%s*%s*%s*%s", purpose, d.number, date, m.statedDate().Format("1504"))
+		out.add("BSN*%s*%s*%s*%s", purpose, m.number(), date, m.statedDate().Format("1504"))
 		out.add("HL*1**S")
 	case order:
-		out.add("BEG*%s*SA*%s**%s", purpose, d.number, date)
+		out.add("BEG*%s*SA*%s**%s", purpose, m.number(), date)
 	}
+	if d.class != despatch && !m.withoutParties {
+		out.add("CUR*SE*EUR")
+	}
+	out = append(out, cited...)
 	if m.withoutParties {
 		if d.class == invoice {
-			out.add("TDS*%d", 100*l.quantity*l.price)
+			out.add("TDS*%d", 100*m.total())
 		}
 		return out
 	}
@@ -195,51 +283,58 @@ func (m *message) x12() (out text) {
 	if d.class == despatch {
 		recipient = "ST"
 		out.add("DTM*011*%s", d.versions[0].made.Format("20060102"))
-	} else {
-		out.add("CUR*SE*EUR")
 	}
 	out.addIf("N1*"+issuer+"**1*%s", p.duns)
 	out.addIf("N1*"+issuer+"**92*%s", p.vendor)
 	out.addIf("N1*"+issuer+"**UL*%s", p.gln)
 	out.add("N1*%s**UL*%s", recipient, homeGLN)
-	item := ""
-	if l.item != "" {
-		item = "**VN*" + l.item
-	} else if l.gtin != "" {
-		item = "**EN*" + l.gtin
-	}
-	switch d.class {
-	case invoice:
-		if d.supplier.goods != noLines {
-			out.add("IT1*1*%d*EA*%d%s", l.quantity, l.price, item)
-			out.addIf("PID*F****%s", l.text)
-		}
-		out.add("TDS*%d", 100*l.quantity*l.price)
-	case despatch:
+	if d.class == despatch {
 		out.add("HL*2*1*O")
-		out.addIf("PRF*%s", d.order)
-		out.add("HL*3*2*I")
-		out.add("LIN%s", item)
-		out.add("SN1**%d*EA", l.quantity)
-	case order:
-		out.add("PO1*1*%d*EA*%d%s", l.quantity, l.price, item)
+		out.addIf("PRF*%s", citedOrder)
+	}
+	for i, l := range m.statedLines() {
+		item := ""
+		if l.item != "" {
+			item = "**VN*" + l.item
+		} else if l.gtin != "" {
+			item = "**EN*" + l.gtin
+		}
+		switch d.class {
+		case invoice:
+			out.add("IT1*%d*%d*EA*%d%s", i+1, l.quantity, l.price, item)
+			out.addIf("PID*F****%s", l.text)
+		case despatch:
+			out.add("HL*%d*2*I", i+3)
+			out.add("LIN%s", item)
+			out.add("SN1**%d*EA", l.quantity)
+		case order:
+			out.add("PO1*%d*%d*EA*%d%s", i+1, l.quantity, l.price, item)
+		}
+		if i == 0 {
+			out = append(out, citedOnLine...)
+		}
+	}
+	if d.class == invoice {
+		out.add("TDS*%d", 100*m.total())
 	}
 	return out
 }
 
 func (m *message) ubl() string {
 	var out text
-	d, l := m.document, m.line
+	d, p := m.document, m.issuer()
+	cited, citedOnLine := m.citations(ublCitations)
 	root := map[string]string{invoice: "Invoice", despatch: "DespatchAdvice", order: "Order"}[d.class]
 	out.add(`<%s xmlns="%s%[1]s-2" xmlns:a="%[2]sCommonAggregateComponents-2" xmlns:b="%[2]sCommonBasicComponents-2">`,
 		root, "urn:oasis:names:specification:ubl:schema:xsd:")
-	out.add("<b:ID>%s</b:ID><b:IssueDate>%s</b:IssueDate>", d.number, m.statedDate().Format(time.DateOnly))
+	out.add("<b:ID>%s</b:ID><b:IssueDate>%s</b:IssueDate>", m.number(), m.statedDate().Format(time.DateOnly))
 	if d.supplier.dating != statesDate {
 		out.add("<b:IssueTime>%s</b:IssueTime>", m.statedDate().Format(time.TimeOnly))
 	}
 	switch d.class {
 	case invoice:
-		out.add("<b:InvoiceTypeCode>380</b:InvoiceTypeCode><b:DocumentCurrencyCode>EUR</b:DocumentCurrencyCode>")
+		out.add("<b:InvoiceTypeCode>%d</b:InvoiceTypeCode><b:DocumentCurrencyCode>EUR</b:DocumentCurrencyCode>",
+			map[string]int{original: 380, replacement: 384}[m.marked()])
 	case despatch:
 		out.addIf("<b:DocumentStatusCode>%s</b:DocumentStatusCode>",
 			map[string]string{replacement: "Revised", cancellation: "Cancelled"}[m.function])
@@ -247,13 +342,10 @@ func (m *message) ubl() string {
 		out.add("<b:DocumentCurrencyCode>EUR</b:DocumentCurrencyCode>")
 	}
 	if m.withoutParties {
-		return strings.Join(out, "") + "</" + root + ">"
+		return strings.Join(append(out, cited...), "") + "</" + root + ">"
 	}
-	out.addIf("<a:OrderReference><b:ID>%s</b:ID></a:OrderReference>", d.order)
-	p := m.party
-	if m.converted { // the hub identifies the supplier from its own records
-		p = party{name: (&supplier{index: d.supplier.index}).party(0).name, vat: vatID(d.supplier.index), iban: iban(d.supplier.index)}
-	}
+	out.addIf("<a:OrderReference><b:ID>%s</b:ID></a:OrderReference>", m.statedOrder())
+	out = append(out, cited...)
 	roles := map[string][2]string{invoice: {"AccountingSupplierParty", "AccountingCustomerParty"},
 		despatch: {"DespatchSupplierParty", "DeliveryCustomerParty"}, order: {"BuyerCustomerParty", "SellerSupplierParty"}}[d.class]
 	for i, p := range []party{p, {gln: homeGLN}} {
@@ -263,31 +355,39 @@ func (m *message) ubl() string {
 		out.addIf("<a:PartyTaxScheme><b:CompanyID>%s</b:CompanyID><a:TaxScheme><b:ID>VAT</b:ID></a:TaxScheme></a:PartyTaxScheme>", p.vat)
 		out.add("</a:Party></a:%s>", roles[i])
 	}
+	switch d.class {
+	case invoice:
+		out.addIf("<a:PaymentMeans><b:PaymentMeansCode>58</b:PaymentMeansCode><a:PayeeFinancialAccount><b:ID>%s</b:ID>"+
+			"</a:PayeeFinancialAccount></a:PaymentMeans>", p.iban)
+		out.add(`<a:LegalMonetaryTotal><b:TaxInclusiveAmount currencyID="EUR">%d</b:TaxInclusiveAmount>`+
+			`<b:PayableAmount currencyID="EUR">%[1]d</b:PayableAmount></a:LegalMonetaryTotal>`, m.total())
+	case despatch:
+		out.add("<a:Shipment><b:ID>NA</b:ID><a:Delivery><a:Despatch><b:ActualDespatchDate>%s</b:ActualDespatchDate></a:Despatch>"+
+			"</a:Delivery></a:Shipment>", d.versions[0].made.Format(time.DateOnly))
+	}
+	for i, l := range m.statedLines() {
+		out = append(out, l.ubl(d.class, i+1, strings.Join(citedOnLine, "")))
+		citedOnLine = nil
+	}
+	return strings.Join(out, "") + "</" + root + ">"
+}
+
+func (l line) ubl(class string, id int, citation string) string {
 	var item text
 	item.addIf("<b:Name>%s</b:Name>", l.text)
 	item.addIf("<a:SellersItemIdentification><b:ID>%s</b:ID></a:SellersItemIdentification>", l.item)
 	item.addIf(`<a:StandardItemIdentification><b:ID schemeID="0160">%s</b:ID></a:StandardItemIdentification>`, l.gtin)
 	goods := "<a:Item>" + strings.Join(item, "") + "</a:Item>"
 	price := fmt.Sprintf(`<a:Price><b:PriceAmount currencyID="EUR">%d</b:PriceAmount></a:Price>`, l.price)
-	switch d.class {
+	switch class {
 	case invoice:
-		out.addIf("<a:PaymentMeans><b:PaymentMeansCode>58</b:PaymentMeansCode><a:PayeeFinancialAccount><b:ID>%s</b:ID>"+
-			"</a:PayeeFinancialAccount></a:PaymentMeans>", p.iban)
-		out.add(`<a:LegalMonetaryTotal><b:TaxInclusiveAmount currencyID="EUR">%d</b:TaxInclusiveAmount>`+
-			`<b:PayableAmount currencyID="EUR">%[1]d</b:PayableAmount></a:LegalMonetaryTotal>`, l.quantity*l.price)
-		if d.supplier.goods != noLines {
-			out.add(`<a:InvoiceLine><b:ID>1</b:ID><b:InvoicedQuantity unitCode="H87">%d</b:InvoicedQuantity>`+
-				`<b:LineExtensionAmount currencyID="EUR">%d</b:LineExtensionAmount>%s%s</a:InvoiceLine>`,
-				l.quantity, l.quantity*l.price, goods, price)
-		}
+		return fmt.Sprintf(`<a:InvoiceLine><b:ID>%d</b:ID><b:InvoicedQuantity unitCode="H87">%d</b:InvoicedQuantity>`+
+			`<b:LineExtensionAmount currencyID="EUR">%d</b:LineExtensionAmount>%s%s%s</a:InvoiceLine>`,
+			id, l.quantity, l.quantity*l.price, citation, goods, price)
 	case despatch:
-		out.add("<a:Shipment><b:ID>NA</b:ID><a:Delivery><a:Despatch><b:ActualDespatchDate>%s</b:ActualDespatchDate></a:Despatch>"+
-			"</a:Delivery></a:Shipment>", d.versions[0].made.Format(time.DateOnly))
-		out.add(`<a:DespatchLine><b:ID>1</b:ID><b:DeliveredQuantity unitCode="H87">%d</b:DeliveredQuantity>%s</a:DespatchLine>`,
-			l.quantity, goods)
-	case order:
-		out.add(`<a:OrderLine><a:LineItem><b:ID>1</b:ID><b:Quantity unitCode="H87">%d</b:Quantity>%s%s</a:LineItem></a:OrderLine>`,
-			l.quantity, price, goods)
+		return fmt.Sprintf(`<a:DespatchLine><b:ID>%d</b:ID><b:DeliveredQuantity unitCode="H87">%d</b:DeliveredQuantity>%s%s</a:DespatchLine>`,
+			id, l.quantity, strings.ReplaceAll(citation, "Additional", ""), goods)
 	}
-	return strings.Join(out, "") + "</" + root + ">"
+	return fmt.Sprintf(`<a:OrderLine><a:LineItem><b:ID>%d</b:ID><b:Quantity unitCode="H87">%d</b:Quantity>%s%s</a:LineItem></a:OrderLine>`,
+		id, l.quantity, price, goods)
 }

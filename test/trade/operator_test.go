@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 )
 
-// operator knows the truth and what has been booked, and repairs only by deciding drifts.
+// operator knows the truth and what has been booked, and repairs only by deciding drifts. A colleague approves each proposal.
 type operator struct {
 	rig      *rig
 	consumer *consumer
@@ -28,7 +28,7 @@ type operator struct {
 func (o *operator) work() {
 	for {
 		before, open := o.decisions, o.rig.drifts()
-		o.oracle.sawQueue(open)
+		o.oracle.sawQueue(waitingIn(open))
 		for _, d := range open {
 			for _, p := range o.rig.reread(d).payloads {
 				if d.Alert.Kind == dedup.KindDocument {
@@ -92,7 +92,7 @@ func (o *operator) choose(d drift, p heldPayload, m *message) (decision gateway.
 func (o *operator) trustsPage(d drift, p heldPayload, m *message) bool {
 	shown, live := o.consumer.sources[o.rig.matched(d.Alert, p.digest, m)], o.consumer.live[m.document]
 	return shown != nil && shown.document == m.document && shown.n < m.n && len(live) == 1 && live[0].n > m.n &&
-		live[0].follows(m) && m.sent.format != bareUBL
+		live[0].visiblyFollows(m)
 }
 
 // decideMessages decides each held message separately, in the order of the interchange.
@@ -122,7 +122,7 @@ func (o *operator) decideInterchange(d drift, p heldPayload) {
 	needed := slices.ContainsFunc(p.messages, o.needs)
 	decide := func(choice gateway.Choice) bool {
 		return o.decide(gateway.Decision{Alert: d.Alert.ID, Choice: choice, Digest: p.digest[:]}, p.messages,
-			fmt.Sprintf("interchange %d (%s)", t.reference, d.Alert.Class))
+			fmt.Sprintf("interchange %s (%s)", t.controlReference(), d.Alert.Class))
 	}
 	switch isResend := t.sameReferenceAs == d.accepted || d.accepted.sameReferenceAs == t; {
 	case isResend && needed:
@@ -138,6 +138,9 @@ func (o *operator) decide(d gateway.Decision, messages []*message, page string) 
 	d.By, d.Reason = gateway.Person{Name: "operator", Role: "operator"}, "confirmed_with_partner"
 	o.rig.advance(o.rig.Now())
 	ruling, err := o.rig.Decide(o.rig.t.Context(), d)
+	if err == nil && ruling.State == "awaiting_approval" {
+		ruling = must(o.rig.Approve(o.rig.t.Context(), d.Alert, gateway.Person{Name: "approver", Role: "approver"}))(o.rig.t)
+	}
 	if refusal, ok := errors.AsType[*gateway.Refusal](err); ok {
 		for _, m := range messages {
 			o.obstacles[m.document] = fmt.Sprintf("%s is refused as %s", d.Choice, refusal.Code)

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// Sixty suppliers behind one hub each number four documents from 1, a week apart.
+// Sixty suppliers behind one hub each number four documents from 1, a week apart. The hub has sent one earlier document of
+// each, unless the suppliers are new; an operator then decides the first week.
 func TestDistinctDocumentsBehindAHubNeedNoPerson(t *testing.T) {
 	t.Parallel()
 	franchisees := []supplier{{format: edifact, identity: glnOnly}, {format: ubl, identity: nameAndVAT},
@@ -15,6 +16,7 @@ func TestDistinctDocumentsBehindAHubNeedNoPerson(t *testing.T) {
 	for _, p := range []struct {
 		name, class, goods, orders string
 		roundFees                  float64
+		areNew                     bool
 		kinds                      []supplier // by default, all send EDIFACT with every identifier
 	}{
 		{name: "services with some round fees", class: invoice, goods: services, orders: noOrders, roundFees: 0.3},
@@ -26,6 +28,7 @@ func TestDistinctDocumentsBehindAHubNeedNoPerson(t *testing.T) {
 		{name: "advices with own orders and items", class: despatch, goods: ownItems, orders: ownOrders},
 		{name: "advices for common GTINs", class: despatch, goods: commonGTINs, orders: noOrders},
 		{name: "advices for common GTINs with own orders", class: despatch, goods: commonGTINs, orders: ownOrders},
+		{name: "new suppliers", class: invoice, goods: services, orders: noOrders, areNew: true},
 		{name: "franchisees in several formats", class: invoice, goods: fixedFee, orders: noOrders, kinds: franchisees},
 	} {
 		t.Run(p.name, func(t *testing.T) {
@@ -39,6 +42,9 @@ func TestDistinctDocumentsBehindAHubNeedNoPerson(t *testing.T) {
 				s.index, s.channel, s.issued = i, hub, map[string]int{}
 				s.numbering, s.dating = fromOne, statesDate
 				s.goods, s.orders, s.roundFees = p.goods, p.orders, p.roundFees
+				if !p.areNew {
+					w.issueEarlier(&s, p.class)
+				}
 				for week := range 4 {
 					at := firstDay.AddDate(0, 0, 7*week).Add(between(w.random, 7*time.Hour, 17*time.Hour))
 					if p.goods != fixedFee {
@@ -48,6 +54,11 @@ func TestDistinctDocumentsBehindAHubNeedNoPerson(t *testing.T) {
 				}
 			}
 			s := newSimulation(t, w.documents, orderly(w.documents))
+			s.runUntil(firstDay)
+			if p.areNew {
+				s.runUntil(firstDay.Add(7 * day))
+				s.operate()
+			}
 			s.runUntil(firstDay.Add(28 * day))
 			s.checkPopulation()
 		})
@@ -82,5 +93,5 @@ func (s *simulation) checkPopulation() {
 		}
 	}
 	s.addNeedlessHolds(failures, groups)
-	s.fail(failures)
+	s.log.fail(t, failures)
 }

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 )
 
@@ -17,6 +18,10 @@ const shortTime = "01-02 15:04"
 type histories struct {
 	entries map[*document][]entry
 	rules   map[*message]string
+}
+
+func newHistories() *histories {
+	return &histories{entries: map[*document][]entry{}, rules: map[*message]string{}}
 }
 
 type entry struct {
@@ -37,7 +42,7 @@ func (h *histories) noteArrival(m *message, at time.Time, r record, matched *mes
 	t := m.sent
 	envelope := "no envelope"
 	if t.format != bareUBL {
-		envelope = fmt.Sprintf("envelope %s ref %d", t.stamped.Format("06-01-02 15:04"), t.reference)
+		envelope = fmt.Sprintf("envelope %s ref %s", t.stamped.Format("06-01-02 15:04"), t.controlReference())
 	}
 	if len(t.messages) > 1 {
 		envelope += fmt.Sprintf(" (%d of %d)", m.index+1, len(t.messages))
@@ -62,7 +67,7 @@ func describe(m *message, d *document) string {
 	}
 	other := m.document
 	return fmt.Sprintf("ANOTHER %s v%d {%s %s, %s, order %q, %s, dated %s}", other, m.n, m.sent.format, m.sent.channel.partner,
-		other.supplier.identity, other.order, m.line, m.statedDate().Format(shortTime))
+		other.supplier.identity, m.order(), m.lines(), m.statedDate().Format(shortTime))
 }
 
 func (l line) String() string {
@@ -77,7 +82,13 @@ func (h *histories) of(d *document) string {
 		if v.withoutParties {
 			change += " without parties"
 		}
-		out.add("    truth: v%d %s %s: %s", v.n, v.made.Format(shortTime), change, v.line)
+		if v.ownNumber != "" {
+			change += fmt.Sprintf(" as %s, citing %s", v.ownNumber, v.cites)
+		}
+		if v.freight > 0 {
+			change += fmt.Sprint(", freight ", v.freight)
+		}
+		out.add("    truth: v%d %s %s: %s", v.n, v.made.Format(shortTime), change, v.lines())
 	}
 	slices.SortStableFunc(h.entries[d], func(a, b entry) int { return a.at.Compare(b.at) })
 	for _, e := range h.entries[d] {
@@ -97,8 +108,10 @@ func (s *simulation) report() {
 		after[final]++
 		kind := ""
 		switch {
-		case worst != right && worst != queued && worst != unknowable:
+		case isSilentFailure(worst):
 			kind = worst + s.failedAfter[d] + "; last rule " + s.lastRule[d]
+		case s.overpaid[d]:
+			kind = "released for payment twice, or after its cancellation"
 		case o.inQueue[d]:
 			kind = "left in the queue: " + s.operator.obstacles[d]
 		default:
@@ -107,22 +120,34 @@ func (s *simulation) report() {
 		failures[kind] = append(failures[kind], d)
 	}
 	var table text
-	table.add("%d documents, %d deliveries, %d decisions, %d drifts left", len(o.documents), len(s.arrivals), s.operator.decisions, len(s.open))
+	table.add("%d documents, %d deliveries, %d decisions, %d drifts left, %d invoices released", len(o.documents), len(s.arrivals),
+		s.operator.decisions, len(s.open), len(s.released))
 	table.add("%-52s %8s %8s", "", "at worst", "at last")
 	for _, verdict := range []string{right, queued, lost, stale, doubled, wronglyLive, unknowable} {
 		table.add("%-52s %8d %8d", verdict, during[verdict], after[verdict])
 	}
+	excuses := map[string]int{}
+	for _, excuse := range o.excuses {
+		excuses[excuse]++
+	}
+	for _, excuse := range slices.Sorted(maps.Keys(excuses)) {
+		table.add("  %-50s %8d", excuse, excuses[excuse])
+	}
 	table.add("%-52s %8s %8s", "", "held", "of")
 	groups := o.holds()
-	for _, name := range []string{cleanDocuments, orderlyCorrection, equalDocuments, convertedCopies, reusedReferences, otherCorrections} {
+	for _, name := range []string{cleanDocuments, orderlyCorrection, equalDocuments, newcomers, convertedCopies, reusedReferences,
+		firstUnordered, otherCorrections} {
 		table.add("%-52s %8d %8d", name, len(groups[name].held), groups[name].total)
 	}
 	t.Log(strings.Join(table, "\n"))
 	if len(s.open) > 0 {
 		t.Errorf("%d drifts are left in the queue", len(s.open))
 	}
+	if len(s.released) == 0 {
+		t.Error("the payment checks released no invoice")
+	}
 	s.addNeedlessHolds(failures, groups)
-	s.fail(failures)
+	s.log.fail(t, failures)
 	for _, d := range o.documents {
 		if d.id == *traced || *showExcused && o.worst[d] == unknowable {
 			t.Log("\n" + s.log.of(d))
@@ -144,17 +169,17 @@ func (s *simulation) addNeedlessHolds(failures map[string][]*document, groups ma
 }
 
 // fail prints the shortest histories of each kind of failure.
-func (s *simulation) fail(failures map[string][]*document) {
+func (h *histories) fail(t *testing.T, failures map[string][]*document) {
 	for _, kind := range slices.Sorted(maps.Keys(failures)) {
 		all := failures[kind]
-		slices.SortStableFunc(all, func(a, b *document) int { return len(s.log.entries[a]) - len(s.log.entries[b]) })
+		slices.SortStableFunc(all, func(a, b *document) int { return len(h.entries[a]) - len(h.entries[b]) })
 		var ids, shown text
 		for _, d := range all[:min(len(all), 12)] {
 			ids.add("#%d", d.id)
 		}
 		for _, d := range all[:min(len(all), *examples)] {
-			shown.add("\n%s", s.log.of(d))
+			shown.add("\n%s", h.of(d))
 		}
-		s.rig.t.Errorf("%d × %s %v%s", len(all), kind, ids, strings.Join(shown, ""))
+		t.Errorf("%d × %s %v%s", len(all), kind, ids, strings.Join(shown, ""))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -25,23 +26,34 @@ import (
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/payables"
+	"github.com/edigw/edigw/internal/payables/matching"
+	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
 	"github.com/edigw/edigw/purge"
 )
+
+// installed is the time at which the gateway and its partners are set up.
+var installed = firstDay.Add(-2 * day)
 
 var partitionedClock = pgtest.PreparedClock(partitions.Ensure)
 
 // rig is a gateway on a clock that the test controls. It remembers which transmission each stored payload is.
 type rig struct {
 	*gateway.Gateway
-	t      *testing.T
-	clock  *pgtest.Clock
-	purger *purge.Purger
-	queue  *queue.Queue
+	t        *testing.T
+	clock    *pgtest.Clock
+	purger   *purge.Purger
+	queue    *queue.Queue
+	payments *payment.Projection
+	cursor   outbox.Place
 
 	payloads     map[dedup.Ref]map[[32]byte]*transmission
 	backlogSince time.Time // zero if no job waits
@@ -64,11 +76,11 @@ func check(t *testing.T, err error) {
 }
 
 func newRig(t *testing.T, arrivals []arrival) *rig {
-	ctx, clock, log := t.Context(), partitionedClock(t, firstDay), slog.New(slog.DiscardHandler)
+	ctx, clock, log := t.Context(), partitionedClock(t, installed), slog.New(slog.DiscardHandler)
 	pool := clock.Pool
 	must(pool.Exec(ctx, `update purge set seen_at = now()`))(t) // the migration recorded the real time
 	store := &partners.Store{Pool: pool, Now: clock.Now, NewID: clock.NewID}
-	specs := must(partners.Reader{}.Read("trade.yaml", []byte(configuration(arrivals))))(t)
+	specs := must(partners.Reader{}.Read("trade.yaml", []byte(configuration(arrivals, (*channel).settings))))(t)
 	check(t, pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 		_, err := store.Apply(ctx, tx, specs)
 		return err
@@ -76,7 +88,7 @@ func newRig(t *testing.T, arrivals []arrival) *rig {
 	directory := &partners.Directory{Store: store}
 	check(t, directory.Load(ctx))
 	g := &gateway.Gateway{
-		Pool: pool, Formats: formats.All(nil), Handlers: documents.Handlers(), Log: log,
+		Pool: pool, Formats: formats.All(nil), Handlers: documents.Handlers(), JudgeAccounts: payables.JudgeAccounts, Log: log,
 		Patience: 5 * time.Minute, Wait: 5 * time.Minute,
 		Partner: directory.Partner, Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(directory.Counter()) },
@@ -85,14 +97,19 @@ func newRig(t *testing.T, arrivals []arrival) *rig {
 		Audit:          func(context.Context, gateway.Execer, gateway.Act) error { return nil },
 		Now:            clock.Now, NewID: clock.NewID,
 	}
-	return &rig{Gateway: g, t: t, clock: clock, payloads: map[dedup.Ref]map[[32]byte]*transmission{},
+	payments := &payment.Projection{IndexHeld: g.IndexHeldNumbers,
+		Store: &payment.Store{Pool: pool, Partners: directory.Partners, Organisation: directory.Organisation, Now: clock.Now, NewID: clock.NewID},
+		Matcher: &matching.Matcher{Pool: pool, Partner: directory.Partner, Partners: directory.Partners, Organisation: directory.Organisation,
+			Now: clock.Now, NewID: clock.NewID, Log: log, Outbound: &outbound.Store{Pool: pool}, Decisions: payment.Decisions}}
+	return &rig{Gateway: g, t: t, clock: clock, payments: payments, payloads: map[dedup.Ref]map[[32]byte]*transmission{},
 		purger: &purge.Purger{Pool: pool, Partners: store, NewID: clock.NewID, Node: "one", Log: log},
 		queue: queue.New(&backend.Services{Accounts: &accounts.Store{Pool: pool}, Partners: store, Directory: directory,
 			Inbox: dedup.Inbox{Pool: pool}, Alerts: dedup.Alerts{Pool: pool}, Documents: documents.Store{Pool: pool}, Gateway: g})}
 }
 
-func configuration(arrivals []arrival) string {
-	yaml, seen := "kind: Organisation\nid: home\npayment_checks: off\nfour_eyes: off\n", map[*channel]bool{}
+// configuration leaves the settings at their defaults, apart from the types and the given settings of each partner.
+func configuration(arrivals []arrival, settings func(*channel) string) string {
+	yaml, seen := "kind: Organisation\nid: home\n", map[*channel]bool{}
 	for _, a := range arrivals {
 		c := a.channel
 		if seen[c] {
@@ -106,13 +123,17 @@ organisation: home
 identifiers: [{qualifier: ZZ, id: %s}]
 types: [INVOIC, DESADV, ORDERS, "810", "856", "850", UBL-INVOICE, UBL-DESPATCHADVICE]
 documents: {opt_in: [order]}
-`, c.partner, c.address())
-		if c.deferred {
-			yaml += "processing: deferred\n"
-		}
-		if c.forgetful {
-			yaml += "retention: {at_most: 30d}\n"
-		}
+`, c.partner, c.address()) + settings(c)
+	}
+	return yaml
+}
+
+func (c *channel) settings() (yaml string) {
+	if c.deferred {
+		yaml += "processing: deferred\n"
+	}
+	if c.forgetful {
+		yaml += "retention: {at_most: 30d}\n"
 	}
 	return yaml
 }
@@ -214,6 +235,47 @@ func (r *rig) maintain(withPurge bool) {
 	}
 }
 
+// events returns the events about documents that have been committed since the last call.
+func (r *rig) events() (events []event) {
+	t, ctx := r.t, r.t.Context()
+	types := []string{created, superseded}
+	for {
+		page := must(outbox.Feed{Pool: r.Pool}.Read(ctx, outbox.FeedFilter{Types: types, After: r.cursor, Limit: 500}))(t)
+		for _, record := range page.Events {
+			e := event{id: record.PublishedID(), typ: record.Type, at: record.At}
+			check(t, json.Unmarshal(record.Body, &e.data))
+			if e.typ == created {
+				e.source = r.messageOf(must(documents.Store{Pool: r.Pool}.GetPart(ctx, record.Partner, e.data.Document, documents.Columns))(t))
+			}
+			events = append(events, e)
+		}
+		r.cursor = page.Next
+		// The feed withholds events while any older transaction runs, such as that of autovacuum.
+		var withheld bool
+		check(t, r.Pool.QueryRow(ctx, `select exists (select from outbox where (xid, event_id) > ($1, $2) and type = any($3))`,
+			r.cursor.XID, r.cursor.ID, types).Scan(&withheld))
+		if !withheld {
+			return events
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
+
+// checkPayments runs matching and the payment checks, and returns the invoices that are now released for payment.
+func (r *rig) checkPayments() []uuid.UUID {
+	ctx := r.t.Context()
+	for _, pass := range []func(context.Context) (bool, error){r.payments.Matcher.Pass, r.payments.Pass} {
+		for more := true; more; {
+			var err error
+			if more, err = pass(ctx); !errors.Is(err, projection.ErrWaiting) {
+				check(r.t, err)
+			}
+		}
+	}
+	rows := must(r.Pool.Query(ctx, `select document_id from payment where status = 'released'`))(r.t)
+	return must(pgx.CollectRows(rows, pgx.RowTo[uuid.UUID]))(r.t)
+}
+
 // messageOf returns the message from which a document was stored.
 func (r *rig) messageOf(d *documents.Stored) *message {
 	key := dedup.Ref{Partner: d.Partner, ID: d.MessageID}
@@ -245,6 +307,16 @@ type drift struct {
 
 func (d drift) holds(m *message) bool {
 	return slices.ContainsFunc(d.payloads, func(p heldPayload) bool { return slices.Contains(p.messages, m) })
+}
+
+// waitingIn returns the messages that the drifts hold.
+func waitingIn(open []drift) (messages []*message) {
+	for _, d := range open {
+		for _, p := range d.payloads {
+			messages = append(messages, p.messages...)
+		}
+	}
+	return messages
 }
 
 type heldPayload struct {

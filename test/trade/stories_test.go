@@ -212,6 +212,7 @@ func TestSuppliersBehindAHubKeepTheirDocuments(t *testing.T) {
 	tell(t, canMark, map[string]func(*story){
 		"other business is posted although the suppliers cannot be compared": func(s *story) {
 			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
+			s.introduce(a, b)
 			s.send(a, b)
 			s.expect(a, 0)
 			s.expect(b, 0)
@@ -219,11 +220,13 @@ func TestSuppliersBehindAHubKeepTheirDocuments(t *testing.T) {
 		"a cost centre does not link goods that are identified differently": func(s *story) {
 			a, b := s.issue(1, everything), s.issue(2, everything)
 			b.document.order = a.document.order
+			a.document.supplier.orders, b.document.supplier.orders = costCentres, costCentres
 			b.line = line{gtin: "9520000001018", quantity: 84, price: 3}
 			a.party, b.party = party{name: a.party.name}, party{name: b.party.name}
 			if s.format == x12 { // an X12 party is written without its name
 				a.party, b.party = party{vendor: "1"}, party{vendor: "2"}
 			}
+			s.introduce(a, b)
 			s.send(a, b)
 			s.expect(a, 0)
 			s.expect(b, 0)
@@ -258,6 +261,8 @@ func TestSuppliersBehindAHubKeepTheirDocuments(t *testing.T) {
 			a, b := s.issue(1, glnOnly), s.issue(2, nameAndVAT)
 			cancel := s.revise(a, cancellation, 0)
 			cancel.withoutParties = true
+			b.line.quantity = 130 // with an equal date and total, it could be a copy in other words
+			s.introduce(a, b)
 			s.send(a, cancel)
 			s.operate()
 			s.send(b)
@@ -273,7 +278,7 @@ func TestCorrectedPartyIsHeld(t *testing.T) {
 		s.send(first, second)
 		s.expect(first, 1)
 	}
-	tell(t, func(string, string) bool { return true }, map[string]func(*story){
+	tell(t, always, map[string]func(*story){
 		"on the same day": func(s *story) { corrected(s, s.issue(1, glnOnly), 400) },
 		"a day later, without an order": func(s *story) {
 			first := s.issue(1, glnOnly)
@@ -285,7 +290,7 @@ func TestCorrectedPartyIsHeld(t *testing.T) {
 }
 
 func TestQueueIsSafeToWorkFromTheTop(t *testing.T) {
-	tell(t, func(string, string) bool { return true }, map[string]func(*story){
+	tell(t, always, map[string]func(*story){
 		"newest first": func(s *story) {
 			first := s.issue(1, glnOnly)
 			second, third := s.revise(first, original, 20), s.revise(first, original, 30)
@@ -415,7 +420,9 @@ func TestAdviceIsCorrectedByCancellingIt(t *testing.T) {
 func TestSecondFormatThroughASecondPartner(t *testing.T) {
 	convert := func(s *story, v *version) {
 		t := s.wrap()
-		t.channel, t.format = direct, ubl
+		t.channel, t.format = s.direct, ubl
+		s.direct.counter++
+		t.reference = s.direct.counter
 		t.carry(v, true)
 		s.deliver(t)
 	}

@@ -17,9 +17,11 @@ type story struct {
 	*simulation
 	t             *testing.T
 	class, format string
-	hub           *channel
+	hub, direct   *channel
+	via           *channel // the partner of the next documents and envelopes
 	now           time.Time
 	number        int // of the story's documents
+	envelopes     int
 }
 
 // tell runs each story for every class and format to which it applies.
@@ -32,13 +34,14 @@ func tell(t *testing.T, applies func(class, format string) bool, stories map[str
 			}
 			t.Run(class+" as "+format, func(t *testing.T) {
 				t.Parallel()
-				hub := &channel{partner: "hub", hub: true}
-				s := &story{class: class, format: format, hub: hub, now: firstDay.Add(8 * time.Hour)}
+				hub, direct := &channel{partner: "hub", hub: true}, &channel{partner: "direct"}
+				s := &story{class: class, format: format, hub: hub, direct: direct, now: firstDay.Add(8 * time.Hour)}
 				s.simulation = newSimulation(t, nil, []arrival{{&transmission{channel: hub}, firstDay}, {&transmission{channel: direct}, firstDay}})
 				s.arrivals = nil
 				for _, name := range slices.Sorted(maps.Keys(stories)) {
 					t.Run(name, func(t *testing.T) {
 						s.t = t
+						s.via = hub
 						s.number++
 						s.now = s.now.Truncate(day).Add(day + 8*time.Hour)
 						s.oracle.documents = nil
@@ -51,14 +54,12 @@ func tell(t *testing.T, applies func(class, format string) bool, stories map[str
 	}
 }
 
-var direct = &channel{partner: "direct"}
-
 // issue returns the first version of a document for 400 pieces of the supplier's own item, under its own order.
 func (s *story) issue(index int, identity string) *version {
 	if s.format == x12 && identity == nameAndVAT {
 		identity = dunsOnly // it cannot be compared with a GLN either
 	}
-	from := &supplier{index: index, identity: identity, format: s.format, channel: s.hub, goods: ownItems, dating: statesDate}
+	from := &supplier{index: index, identity: identity, format: s.format, channel: s.via, goods: ownItems, dating: statesDate}
 	d := &document{id: 100*s.number + index, supplier: from, class: s.class, number: fmt.Sprint(1000 + s.number)}
 	if s.class != order {
 		d.order = fmt.Sprint(4_500_000 + d.id)
@@ -70,6 +71,21 @@ func (s *story) issue(index int, identity string) *version {
 	return d.versions[0]
 }
 
+// introduce gives the suppliers of some first versions a history: it sends an earlier document of each, under another number.
+func (s *story) introduce(versions ...*version) {
+	for _, v := range versions {
+		earlier := s.issue(v.document.supplier.index, v.document.supplier.identity)
+		d := earlier.document
+		d.number = fmt.Sprint(900_000 + d.id)
+		if d.order = v.document.order; d.order != "" && v.document.supplier.orders != costCentres {
+			d.order = fmt.Sprint(4_400_000 + d.id)
+		}
+		earlier.party = v.party
+		earlier.line = line{item: fmt.Sprint("B", d.id), quantity: d.id, price: 3}
+		s.send(earlier)
+	}
+}
+
 // revise returns the next version of a document. A cancellation restates the last quantity.
 func (s *story) revise(of *version, function string, quantity int) *version {
 	d := of.document
@@ -79,15 +95,19 @@ func (s *story) revise(of *version, function string, quantity int) *version {
 	if v.cancelled = function == cancellation; !v.cancelled {
 		v.line.quantity = quantity
 	}
+	if d.supplier.citing != "" {
+		v.renumber(fmt.Sprint(10_000*v.n + d.id))
+	}
 	d.versions = append(d.versions, v)
 	return v
 }
 
-// wrap puts versions into the hub's next envelope.
+// wrap puts versions into the partner's next envelope.
 func (s *story) wrap(versions ...*version) *transmission {
 	s.now = s.now.Add(10 * time.Minute)
-	s.hub.counter++
-	t := &transmission{channel: s.hub, format: s.format, wrapped: s.now, stamped: s.now, reference: s.hub.counter}
+	s.via.counter++
+	s.envelopes++
+	t := &transmission{channel: s.via, format: s.format, wrapped: s.now, stamped: s.now, sequence: s.envelopes, reference: s.via.counter}
 	for _, v := range versions {
 		t.carry(v, false)
 	}

@@ -28,14 +28,16 @@ func simulateTrade(t *testing.T, seed uint64, size int) {
 	w := newTruth(seed)
 	w.trade(size)
 	s := newSimulation(t, w.documents, disorderly(seed, w.documents))
-	for n := 1; s.delivered < len(s.arrivals); n++ {
+	for n := -1; s.delivered < len(s.arrivals); n++ {
 		s.runUntil(firstDay.Add(time.Duration(n) * day))
 		if n%7 == 0 {
 			s.operate()
+			s.checkPayments()
 		}
 		s.rig.maintain(n > 30 && n%6 == 0)
 	}
 	s.operate()
+	s.checkPayments()
 	s.report()
 }
 
@@ -49,6 +51,8 @@ type simulation struct {
 	arrivals  []arrival
 	delivered int
 	open      []drift
+	released  map[*document]bool // for payment, at any time
+	overpaid  map[*document]bool
 
 	// These group the silent failures: whether one first showed after the operator's work, and the rule before it.
 	failedAfter, lastRule map[*document]string
@@ -56,8 +60,8 @@ type simulation struct {
 
 func newSimulation(t *testing.T, documents []*document, arrivals []arrival) *simulation {
 	s := &simulation{rig: newRig(t, arrivals), arrivals: arrivals, failedAfter: map[*document]string{}, lastRule: map[*document]string{},
-		log: &histories{entries: map[*document][]entry{}, rules: map[*message]string{}}}
-	s.consumer = newConsumer(s.rig, s.log)
+		released: map[*document]bool{}, overpaid: map[*document]bool{}, log: newHistories()}
+	s.consumer = newConsumer(s.rig.events, s.log)
 	s.oracle = newOracle(documents, s.consumer, s.log)
 	s.operator = &operator{rig: s.rig, consumer: s.consumer, oracle: s.oracle, log: s.log, obstacles: map[*document]string{}}
 	return s
@@ -99,11 +103,27 @@ func (s *simulation) operate() {
 	s.judge(" after the operator's work")
 }
 
+// checkPayments finds the invoices that are released twice, or although they are cancelled. The operator has just
+// worked, so it looks only at those that the consumer has right.
+func (s *simulation) checkPayments() {
+	releases := map[*document]int{}
+	for _, id := range s.rig.checkPayments() {
+		releases[s.consumer.sources[id].document]++
+	}
+	for d, n := range releases {
+		s.released[d] = true
+		if s.oracle.verdict(d) == right && n > len(s.consumer.live[d]) && !s.overpaid[d] {
+			s.overpaid[d] = true
+			s.log.note(d, s.rig.Now(), "ORACLE: %d versions are released for payment", n)
+		}
+	}
+}
+
 func (s *simulation) judge(occasion string) {
 	s.open = s.rig.drifts()
-	s.oracle.judge(s.rig.Now(), s.open)
+	s.oracle.judge(s.rig.Now(), waitingIn(s.open))
 	for d, verdict := range s.oracle.worst {
-		if _, known := s.lastRule[d]; !known && verdict != queued && verdict != unknowable {
+		if _, known := s.lastRule[d]; !known && isSilentFailure(verdict) {
 			arrived := s.oracle.arrived[d]
 			s.failedAfter[d], s.lastRule[d] = occasion, cmp.Or(s.log.rules[arrived[len(arrived)-1]], "none")
 		}

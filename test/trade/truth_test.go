@@ -3,8 +3,10 @@
 package trade_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -53,21 +55,32 @@ const (
 	statesTime = "date and time"
 	statesDate = "date only"
 	keepsDate  = "keeps the original's date"
+
+	// A supplier with one of these traits gives each correction a number of its own.
+	citesPrevious = "cites the previous version"
+	citesFirst    = "cites the first version"
+	citesItself   = "cites itself and the previous version"
+	citesOnLine   = "cites the previous version on a line"
 )
 
 type supplier struct {
 	index                                              int
 	numbering, identity, goods, orders, format, dating string
+	citing                                             string  // empty if its corrections keep the document's number
 	roundFees                                          float64 // the share of its services that have a round price
+	severalLines                                       bool    // its documents have up to three lines
 	batches                                            bool    // it collects messages for two hours
 	channel                                            *channel
-	alsoVia                                            *channel // a hub that delivers its invoices again, as UBL
+	alsoVia                                            *channel // the partner that delivers its invoices again, as UBL
 	issued                                             map[string]int
 }
 
 func (s *supplier) String() string {
 	text := fmt.Sprintf("supplier %d via %s: %s, %s, %s, %s, %s, %s", s.index, s.channel, s.format, s.numbering, s.identity,
 		s.goods, s.orders, s.dating)
+	if s.citing != "" {
+		text += ", " + s.citing
+	}
 	if s.alsoVia != nil {
 		text += "; also as UBL via " + s.alsoVia.partner
 	}
@@ -76,6 +89,17 @@ func (s *supplier) String() string {
 
 // party has the values by which a message identifies its issuer. Empty values are not sent.
 type party struct{ name, gln, duns, vendor, vat, iban string }
+
+// sharesValueWith reports whether the parties have a name, an identifier or an account of their own in common.
+func (p party) sharesValueWith(q party) bool {
+	equal := func(a, b string) bool { return a != "" && a == b }
+	ownAccount := equal(p.iban, q.iban) && p.iban != iban(provider)
+	identifier := equal(p.gln, q.gln) || equal(p.duns, q.duns) || equal(p.vendor, q.vendor) || equal(p.vat, q.vat)
+	return ownAccount || identifier || equal(p.name, q.name)
+}
+
+// provider is the index of a billing provider, whose account several suppliers state.
+const provider = 999
 
 // party returns the supplier's identification. Another branch has another identifier or name, and the same account.
 func (s *supplier) party(branch int) party {
@@ -95,7 +119,7 @@ func (s *supplier) party(branch int) party {
 	case vendorNumber:
 		return party{vendor: fmt.Sprint("V", 7000+n)}
 	case providerIBAN:
-		return party{name: name, iban: iban(999)}
+		return party{name: name, iban: iban(provider)}
 	}
 	return party{name: name, gln: gln, vat: vat, iban: account}
 }
@@ -127,9 +151,24 @@ type line struct {
 
 // content is the meaning of a version. Versions with equal content are interchangeable for a consumer.
 type content struct {
-	cancelled bool
-	party     party
-	line      line // an invoice without lines states only its total
+	cancelled      bool
+	party          party
+	line           line    // an invoice without lines states only its total
+	further        [2]line // those without a quantity do not exist
+	freight        int
+	correctedOrder string // it is cited instead of the document's order
+}
+
+func (c content) lines() []line {
+	return slices.DeleteFunc([]line{c.line, c.further[0], c.further[1]}, func(l line) bool { return l.quantity == 0 })
+}
+
+func (c content) total() int {
+	sum := c.freight
+	for _, l := range c.lines() {
+		sum += l.quantity * l.price
+	}
+	return sum
 }
 
 // The functions of a message.
@@ -147,10 +186,18 @@ type version struct {
 	change   string // what the supplier did
 	made     time.Time
 	dated    time.Time // the date in the document
+	branch   int       // of the supplier, which its party names
+
+	ownNumber string // of a correction that does not keep the document's number
+	cites     string // the number of the version that such a correction names
 
 	withoutParties bool // a cancellation that states only a number and a date
 	resendsBatch   bool // it is sent by repeating the interchange of the previous version
 }
+
+func (v *version) number() string { return cmp.Or(v.ownNumber, v.document.number) }
+
+func (v *version) order() string { return cmp.Or(v.correctedOrder, v.document.order) }
 
 type document struct {
 	id            int
@@ -158,6 +205,9 @@ type document struct {
 	class, number string
 	order         string // the order that it cites
 	versions      []*version
+
+	// The habits of the converter that writes its copies in a second format.
+	describesGoods, respellsOrder bool
 }
 
 func (d *document) String() string {
@@ -180,19 +230,22 @@ func between(random *rand.Rand, least, most time.Duration) time.Duration {
 	return least + time.Duration(random.Int64N(int64(most-least))).Truncate(time.Minute)
 }
 
-// newSuppliers returns sixty suppliers. The first eighteen are partners themselves, and the others share two hubs.
+const directSuppliers = 23
+
+// newSuppliers returns sixty suppliers. The first twenty-three are partners themselves, and the others share three hubs.
 func (w *truth) newSuppliers() (all []*supplier) {
 	r := w.random
-	hubs := []*channel{{partner: "hub-a", hub: true}, {partner: "hub-b", hub: true, deferred: true, fault: rareFaults}}
+	hubs := []*channel{{partner: "hub-a", hub: true}, {partner: "hub-b", hub: true, deferred: true, fault: rareFaults},
+		{partner: "hub-c", hub: true, references: pick(r, randomNumbers, twoRanges, timeOfDay)}}
 	for i := range 60 {
-		s := &supplier{index: i, issued: map[string]int{}, batches: r.IntN(3) == 0, roundFees: 0.3,
+		s := &supplier{index: i, issued: map[string]int{}, batches: r.IntN(3) == 0, roundFees: 0.3, severalLines: r.IntN(2) == 0,
 			numbering: pick(r, fromOne, fromOne, fromThousand, fromThousand, byYear, ownPrefix),
 			goods:     pick(r, ownItems, ownItems, ownItems, commonGTINs, commonGTINs, fixedFee, services, noLines),
 			orders:    pick(r, ownOrders, ownOrders, ownOrders, noOrders, noOrders, dummyOrder, costCentres),
 			format:    pick(r, edifact, edifact, edifact, x12, x12, ubl, ubl, bareUBL),
 			dating:    pick(r, statesTime, statesTime, statesDate, keepsDate),
-			channel:   hubs[i%3/2]}
-		if i < 18 {
+			channel:   hubs[i%3]}
+		if i < directSuppliers {
 			s.channel = &channel{partner: fmt.Sprintf("direct-%02d", i)}
 		}
 		switch {
@@ -201,10 +254,23 @@ func (w *truth) newSuppliers() (all []*supplier) {
 		case i < 11:
 			s.format = []string{edifact, x12}[i%2]
 			s.channel.fault = []string{twelveHours, setBack, wrongYear, resetCounter}[(i-3)/2]
+			if s.channel.fault != resetCounter && r.IntN(3) == 0 {
+				s.channel.references = pick(r, otherReferences...)
+			}
 		case i < 14:
 			s.format, s.channel.forgetful = []string{edifact, x12, ubl}[i%3], true
 		case i < 16:
 			s.channel.deferred = true
+		case i < 21:
+			s.format, s.channel.references = pick(r, edifact, x12, ubl), otherReferences[i-16]
+			if s.channel.references == hexadecimal { // X12 allows only digits
+				s.format = edifact
+			}
+		case i <= directSuppliers: // two direct partners, and one supplier behind a hub
+			s.format, s.alsoVia = edifact, s.channel
+		}
+		if s.alsoVia == nil && r.IntN(4) == 0 {
+			s.citing = pick(r, citesPrevious, citesPrevious, citesFirst, citesItself, citesOnLine)
 		}
 		switch s.format {
 		case edifact:
@@ -214,12 +280,12 @@ func (w *truth) newSuppliers() (all []*supplier) {
 		default:
 			s.identity = pick(r, glnOnly, nameAndVAT, nameAndVAT, everything, providerIBAN)
 		}
-		switch i { // the evidence that the hub's copy is the same invoice: only its values, the supplier, or the order
-		case 0:
+		switch i { // the evidence that the UBL copy is the same invoice: only its values, the supplier, or the order
+		case 0, 21:
 			s.identity, s.orders = glnOnly, noOrders
 		case 1:
 			s.identity = everything
-		case 2:
+		case 2, 22:
 			s.identity, s.orders = vendorNumber, ownOrders
 		}
 		if s.format == bareUBL { // otherwise a return to earlier values has the bytes of a retry
@@ -233,11 +299,16 @@ func (w *truth) newSuppliers() (all []*supplier) {
 // trade issues documents for ten weeks, in runs of up to three, and changes some of them.
 func (w *truth) trade(size int) {
 	r, suppliers := w.random, w.newSuppliers()
+	for _, s := range suppliers[directSuppliers:] {
+		if r.IntN(3) > 0 { // the others are new to their hub
+			w.issueEarlier(s, invoice)
+		}
+	}
 	for len(w.documents) < size {
 		n := 70 * len(w.documents) / size
 		s, class := pick(r, suppliers...), invoice
-		if r.IntN(6) == 0 { // the partners with a peculiarity are few, so they trade more
-			s = pick(r, suppliers[:16]...)
+		if r.IntN(8) == 0 { // the partners with a peculiarity are few, so they trade more
+			s = pick(r, suppliers[:directSuppliers]...)
 		}
 		at := firstDay.Add(time.Duration(n)*day + between(r, 7*time.Hour, 17*time.Hour))
 		switch {
@@ -258,6 +329,13 @@ func (w *truth) trade(size int) {
 	}
 }
 
+// issueEarlier adds a document from before the trade, under a number that no other supplier uses.
+func (w *truth) issueEarlier(s *supplier, class string) {
+	d := w.issue(s, class, firstDay.Add(-2*day+between(w.random, 7*time.Hour, 17*time.Hour)))
+	d.number = fmt.Sprint(900_000 + d.id)
+	s.issued[class]--
+}
+
 // issue adds a document with its first version.
 func (w *truth) issue(s *supplier, class string, at time.Time) *document {
 	r := w.random
@@ -266,22 +344,37 @@ func (w *truth) issue(s *supplier, class string, at time.Time) *document {
 		d.order = map[string]string{ownOrders: fmt.Sprint(4_500_000 + d.id), dummyOrder: "9999999999",
 			costCentres: fmt.Sprint("CC-", 4100+10*r.IntN(6))}[s.orders]
 	}
-	l := line{text: "Services", quantity: 1, price: 40 + r.IntN(9000)}
+	c := content{party: s.party(0), line: w.newLine(s, 0)}
+	if s.severalLines && s.goods != fixedFee && s.goods != noLines {
+		for i := range r.IntN(3) {
+			c.further[i] = w.newLine(s, i+1)
+		}
+	}
+	if s.alsoVia != nil && class == invoice && s.goods != noLines && r.IntN(3) == 0 {
+		c.freight = 5 + r.IntN(60)
+	}
+	d.describesGoods, d.respellsOrder = d.id%2 == 0, d.id%3 == 0
+	d.versions = []*version{{content: c, document: d, n: 1, function: original, change: "issued", made: at, dated: at}}
+	w.documents = append(w.documents, d)
+	return d
+}
+
+// newLine returns the line of a document at a position, which counts from 0.
+func (w *truth) newLine(s *supplier, position int) line {
+	r := w.random
+	l := line{text: []string{"Services", "Travel", "Materials"}[position], quantity: 1, price: 40 + r.IntN(9000)}
 	switch {
 	case s.goods == ownItems:
-		l = line{item: fmt.Sprintf("A%d-%d", s.index, r.IntN(20)), quantity: 1 + r.IntN(400), price: 2 + r.IntN(40)}
+		l = line{item: fmt.Sprintf("A%d-%d", s.index, 20*position+r.IntN(20)), quantity: 1 + r.IntN(400), price: 2 + r.IntN(40)}
 	case s.goods == commonGTINs:
-		n := r.IntN(3)
+		n := 3*position + r.IntN(3)
 		l = line{gtin: withCheckDigit(fmt.Sprint(952000000101 + n)), quantity: 12 * (1 + r.IntN(20)), price: 3 + n}
 	case s.goods == fixedFee:
 		l.text, l.price = "Franchise fee", 450
 	case r.Float64() < s.roundFees:
 		l.price = pick(r, 100, 150, 200, 250, 300, 500, 750, 1000)
 	}
-	d.versions = []*version{{content: content{party: s.party(0), line: l}, document: d, n: 1, function: original,
-		change: "issued", made: at, dated: at}}
-	w.documents = append(w.documents, d)
-	return d
+	return l
 }
 
 // The steps of a history.
@@ -293,6 +386,7 @@ const (
 	reissued      = "reissued with a change"
 	reissuedEqual = "reissued unchanged"
 	partyChanged  = "corrected party"
+	orderChanged  = "corrected order and VAT identifier"
 )
 
 var (
@@ -300,18 +394,26 @@ var (
 		{replaced, replaced, replaced}, {replaced, returned}, {replaced, replaced, returned}, {cancelled}, {cancelled},
 		{replaced, cancelled}, {replaced, cancelled}, {cancelled, reissued}, {cancelled, reissued}, {cancelled, reissuedEqual},
 		{cancelled, reissued, replaced}, {cancelled, reissued, cancelled}, {resent}, {resent}, {resent, resent},
-		{replaced, resent}, {resent, replaced}, {partyChanged}}
-	unmarkedHistories = [][]string{{resent}, {resent}, {resent}, {resent, resent}, {resent, returned}, {partyChanged}}
+		{replaced, resent}, {resent, replaced}, {partyChanged}, {partyChanged}, {orderChanged}}
+	unmarkedHistories = [][]string{{resent}, {resent}, {resent}, {resent, resent}, {resent, returned}, {partyChanged}, {orderChanged}}
+	citingHistories   = [][]string{{replaced}, {replaced}, {replaced, replaced}, {replaced, replaced}, {replaced, replaced, replaced},
+		{replaced, returned}, {cancelled}, {replaced, cancelled}, {replaced, cancelled}}
 )
 
 // change adds the later versions of a document.
 func (w *truth) change(d *document) {
 	r, s, first := w.random, d.supplier, d.versions[0]
 	steps := pick(r, unmarkedHistories...)
-	if s.canMark(d.class) {
+	renumbers := s.citing != "" && (s.canMark(d.class) || d.class == invoice)
+	switch {
+	case renumbers && s.canMark(d.class):
+		steps = pick(r, citingHistories...)
+	case renumbers: // UBL has corrected invoices, but no cancellations
+		steps = slices.Repeat([]string{replaced}, 1+r.IntN(2))
+	case s.canMark(d.class):
 		steps = pick(r, markedHistories...)
 	}
-	if steps[0] == partyChanged && s.goods == fixedFee && !d.hasOwnOrder() { // it would be any franchisee's invoice
+	if steps[0] == orderChanged && d.class == order { // an order cites none
 		steps = []string{resent}
 	}
 	values := []content{first.content} // without cancellations
@@ -328,31 +430,47 @@ func (w *truth) change(d *document) {
 		}
 		switch step {
 		case replaced, resent, reissued:
-			if v.line.text == "" {
-				v.line.quantity += 1 + r.IntN(9)
+			l := []*line{&v.line, &v.further[0], &v.further[1]}[r.IntN(len(v.lines()))]
+			if l.text == "" {
+				l.quantity += 1 + r.IntN(9)
 			} else {
-				v.line.price += 1 + r.IntN(90)
+				l.price += 1 + r.IntN(90)
 			}
 			v.resendsBatch = step == resent && gap < 3*day && r.IntN(3) > 0
 		case returned:
 			v.content = values[len(values)-2]
 		case partyChanged:
-			v.party = s.party(1)
-			if v.line.item == "" && !d.hasOwnOrder() && (v.line.gtin != "" || v.line.price%10 == 0) {
-				v.dated = first.dated // or it would be what another supplier sends on any day
+			v.party, v.branch = s.party(1), 1
+		case orderChanged:
+			v.correctedOrder = fmt.Sprint(4_700_000 + d.id)
+			if v.party.vat != "" {
+				v.party.vat = vatID(100 + s.index)
 			}
 		case cancelled:
 			v.cancelled, v.function = true, cancellation
 			// Where a hub is involved, a common number alone would not say whose document it is.
 			v.withoutParties = r.IntN(4) == 0 && s.alsoVia == nil && (!s.channel.hub || s.numbering == ownPrefix)
 		}
-		if s.canMark(d.class) && (step == replaced || step == returned || step == partyChanged && r.IntN(2) == 0) {
+		correctsHeader := step == partyChanged || step == orderChanged
+		if (s.canMark(d.class) || renumbers) && (step == replaced || step == returned || correctsHeader && r.IntN(2) == 0) {
 			v.function = replacement
+		}
+		if renumbers {
+			v.renumber(s.nextNumber(d.class))
 		}
 		if !v.cancelled {
 			values = append(values, v.content)
 		}
 		d.versions = append(d.versions, v)
+	}
+}
+
+// renumber gives a correction a number of its own, and makes it cite an earlier version.
+func (v *version) renumber(number string) {
+	d := v.document
+	v.ownNumber, v.cites = number, d.versions[v.n-2].number()
+	if d.supplier.citing == citesFirst {
+		v.cites = d.number
 	}
 }
 

@@ -3,6 +3,7 @@
 package trade_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -18,13 +19,25 @@ const (
 	rareFaults   = "rare clock faults"
 )
 
-// channel is a partner: the system that writes envelopes, with its clock and its counter.
+// The control references of a channel that has no plain counter.
+const (
+	randomNumbers = "random references"
+	hexadecimal   = "hexadecimal references"
+	twoRanges     = "two ranges of references"
+	wrapping      = "wrapping counter"
+	timeOfDay     = "time of day as reference"
+)
+
+var otherReferences = []string{randomNumbers, hexadecimal, twoRanges, wrapping, timeOfDay}
+
+// channel is a partner: the system that writes envelopes, with its clock and its control references.
 type channel struct {
-	partner   string
-	hub       bool
-	deferred  bool // its messages are processed by workers
-	forgetful bool // nothing of it is kept for more than 30 days
-	fault     string
+	partner    string
+	hub        bool
+	deferred   bool // its messages are processed by workers
+	forgetful  bool // nothing of it is kept for more than 30 days
+	fault      string
+	references string // empty for a plain counter
 
 	counter  int
 	wasReset bool
@@ -32,9 +45,29 @@ type channel struct {
 
 func (c *channel) address() string { return strings.ToUpper(c.partner) }
 
+// nextReference returns the control reference of an envelope that is written at the given time.
+func (c *channel) nextReference(r *rand.Rand, at time.Time) int {
+	const largest = 999_999_999 // of ISA13
+	c.counter++
+	switch c.references {
+	case randomNumbers:
+		return 1 + r.IntN(largest)
+	case hexadecimal:
+		return 0x3F00 + c.counter
+	case twoRanges:
+		return pick(r, 100_000, 500_000) + c.counter
+	case wrapping:
+		return (largest-12+c.counter)%largest + 1
+	case timeOfDay:
+		return 10_000*at.Hour() + 100*at.Minute() + 1 + c.counter%59
+	}
+	return c.counter
+}
+
 func (c *channel) String() string {
 	traits := text{c.partner}
 	traits.addIf("%s", c.fault)
+	traits.addIf("%s", c.references)
 	if c.deferred {
 		traits.add("deferred")
 	}
@@ -49,7 +82,7 @@ type message struct {
 	*version
 	sent      *transmission
 	index     int
-	converted bool // it is a hub's copy in a second format
+	converted bool // it is a copy in a second format
 }
 
 // marked returns the function that the message states.
@@ -60,6 +93,25 @@ func (m *message) marked() string {
 	return m.function
 }
 
+// issuer returns the party that the message names. A converter identifies the supplier from its own records.
+func (m *message) issuer() party {
+	switch index := m.document.supplier.index; {
+	case m.withoutParties:
+		return party{}
+	case m.converted:
+		return (&supplier{index: index, identity: nameAndVAT}).party(m.branch)
+	}
+	return m.party
+}
+
+// sentAfter reports whether the sender really sent m after other, whatever their envelopes say.
+func (m *message) sentAfter(other *message) bool {
+	if m.sent == other.sent {
+		return m.index > other.index
+	}
+	return m.sent.sequence > other.sent.sequence
+}
+
 // transmission is an interchange or an XML file.
 type transmission struct {
 	channel   *channel
@@ -67,12 +119,21 @@ type transmission struct {
 	messages  []*message
 	wrapped   time.Time // the true time
 	stamped   time.Time // the time in the envelope
+	sequence  int       // its true position among all envelopes
 	reference int
 	treatment text
 
 	sameReferenceAs *transmission // the batch that it repeats under that batch's control reference
 	resent          bool          // a changed copy of it exists
 	sharesReference bool          // another transmission has its control reference
+}
+
+// controlReference returns the reference as EDIFACT and the SBDH state it.
+func (t *transmission) controlReference() string {
+	if t.channel.references == hexadecimal {
+		return fmt.Sprintf("%X", t.reference)
+	}
+	return fmt.Sprint(t.reference)
 }
 
 func (t *transmission) carry(v *version, converted bool) {
@@ -107,6 +168,7 @@ func orderly(documents []*document) (arrivals []arrival) {
 		t.carry(v, false)
 		s.channel.counter++
 		t.stamped, t.reference = t.wrapped, s.channel.counter
+		t.sequence = len(w.sent)
 		arrivals = append(arrivals, arrival{t, t.wrapped})
 	}
 	return arrivals
@@ -181,21 +243,10 @@ func (w *wire) send(versions []*version) {
 			first[v] = w.wrap(s.channel, s.format, v.made, "")
 			first[v].carry(v, false)
 		}
-		if v.isConverted() {
+		if s.alsoVia != nil && d.class == invoice && !v.cancelled { // UBL cannot cancel an invoice
 			w.wrap(s.alsoVia, ubl, v.made.Add(between(r, time.Minute, 6*time.Hour)), "converted").carry(v, true)
 		}
 	}
-}
-
-// isConverted reports whether a hub also delivers v as UBL, which cannot cancel an invoice. The hub's copy would not show a
-// corrected party. If it shared neither an identifier, an order nor its date and item with another version,
-// nothing would connect the two.
-func (v *version) isConverted() bool {
-	d := v.document
-	recognisable := len(d.versions) == 1 || d.supplier.identity == everything || d.hasOwnOrder() ||
-		d.supplier.dating == keepsDate && v.line.item != ""
-	return d.supplier.alsoVia != nil && d.class == invoice && !v.cancelled && recognisable &&
-		d.versions[len(d.versions)-1].change != partyChanged
 }
 
 // resendBatch repeats a transmission with v instead of the version before it.
@@ -244,7 +295,8 @@ func (w *wire) stamp() {
 	}
 	r, used := w.random, map[key]*transmission{}
 	slices.SortStableFunc(w.sent, func(a, b *transmission) int { return a.wrapped.Compare(b.wrapped) })
-	for _, t := range w.sent {
+	for i, t := range w.sent {
+		t.sequence = i
 		c := t.channel
 		if c.fault == resetCounter && !c.wasReset && t.wrapped.After(firstDay.Add(25*day)) {
 			c.counter, c.wasReset = 0, true
@@ -252,8 +304,7 @@ func (w *wire) stamp() {
 		if t.sameReferenceAs != nil {
 			t.reference = t.sameReferenceAs.reference
 		} else {
-			c.counter++
-			t.reference = c.counter
+			t.reference = c.nextReference(r, t.wrapped)
 		}
 		if earlier := used[key{c, t.reference}]; earlier != nil {
 			earlier.sharesReference, t.sharesReference = true, true
