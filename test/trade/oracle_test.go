@@ -231,7 +231,8 @@ func (o *oracle) groupOfCorrection(v *version) string {
 	repeats := slices.ContainsFunc(d.versions[:v.n-1], v.means)
 	correctsHeader := v.change == partyChanged || v.change == orderChanged
 	mayAdd := !d.supplier.canMark(d.class) // a corrected invoice does not say that it replaces its original
-	if repeats || v.withoutParties || correctsHeader || mayAdd || slices.ContainsFunc(d.versions[:v.n], o.equalsAnother) {
+	mayCorrectOneLine := d.supplier.citing == citesOnLine // the reference does not say that the whole document is replaced
+	if repeats || mayCorrectOneLine || v.withoutParties || correctsHeader || mayAdd || slices.ContainsFunc(d.versions[:v.n], o.equalsAnother) {
 		return otherCorrections
 	}
 	upTo, n := o.arrived[d][:slices.Index(o.arrived[d], m)+1], 0

@@ -44,6 +44,7 @@ func TestDistinctDocumentsBehindAHubNeedNoPerson(t *testing.T) {
 				s.goods, s.orders, s.roundFees = p.goods, p.orders, p.roundFees
 				if !p.areNew {
 					w.issueEarlier(&s, p.class)
+					w.issueEarlier(&s, p.class)
 				}
 				for week := range 4 {
 					at := firstDay.AddDate(0, 0, 7*week).Add(between(w.random, 7*time.Hour, 17*time.Hour))

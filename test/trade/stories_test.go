@@ -226,8 +226,14 @@ func TestSuppliersBehindAHubKeepTheirDocuments(t *testing.T) {
 			if s.format == x12 { // an X12 party is written without its name
 				a.party, b.party = party{vendor: "1"}, party{vendor: "2"}
 			}
+			third := s.issue(3, everything)
+			third.document.order, third.document.supplier.orders = a.document.order, costCentres
+			if third.party = (party{name: third.party.name}); s.format == x12 {
+				third.party = party{vendor: "3"}
+			}
+			third.document.number += "-3"
 			s.introduce(a, b)
-			s.send(a, b)
+			s.send(third, a, b)
 			s.expect(a, 0)
 			s.expect(b, 0)
 		},
@@ -262,7 +268,10 @@ func TestSuppliersBehindAHubKeepTheirDocuments(t *testing.T) {
 			cancel := s.revise(a, cancellation, 0)
 			cancel.withoutParties = true
 			b.line.quantity = 130 // with an equal date and total, it could be a copy in other words
+			third := s.issue(3, glnOnly)
+			third.document.number += "-3"
 			s.introduce(a, b)
+			s.send(third)
 			s.send(a, cancel)
 			s.operate()
 			s.send(b)

@@ -146,10 +146,10 @@ func compareSets(a, b []string) outcome {
 func (p *pair) items() outcome { return p.commonItems().outcome() }
 
 // matchesByValues reports whether lines whose items cannot be compared may be versions of each other. A corrected invoice line keeps
-// its price or its quantity, and a converter may add a line for freight.
+// its price or its quantity, and a converter may add a line for freight. Without lines, only the date is left to compare.
 func (p *pair) matchesByValues() bool {
 	if p.e.LineCount == 0 || p.l.LineCount == 0 {
-		return p.e.Revision != documents.RevisionCancel
+		return p.days == 0 && p.e.Revision != documents.RevisionCancel
 	}
 	prices := p.compareLines(func(l *line) string { return plain(l.statedPrice) })
 	quantities := p.compareLines(func(l *line) string { return l.quantity })
@@ -167,9 +167,9 @@ func (p *pair) commonItems() commonLines {
 }
 
 // amounts compares the totals and the values of the lines. They agree if either does, because freight may have been added.
-// Of unmapped messages, only the content is known. In XML, that includes the sender.
+// Of unmapped messages, only the content is known.
 func (p *pair) amounts() outcome {
-	if p.l.Class == msgtype.Generic && !p.l.Format.IsXML() && p.e.Content != [32]byte{} {
+	if p.l.Class == msgtype.Generic && p.e.Content != [32]byte{} {
 		return compareText(string(p.e.Content[:]), string(p.l.Content[:]))
 	}
 	totals := p.totals()

@@ -12,7 +12,7 @@ import (
 // History is what other documents show about the suppliers of two documents. The zero value shows nothing.
 type History struct {
 	Suppliers     int  // for how many the later document's partner has sent, up to ManySuppliers
-	SharedAccount bool // many suppliers ask for payment to an account of the later document, as to a billing provider's
+	SharedAccount bool // several suppliers ask for payment to an account of the later document, as to a billing provider's
 	BothKnown     bool // each supplier has a live document with another number
 	Concurrent    bool // the later supplier has several, and the earlier one has still sent since the first of them
 	HeldBefore    bool // a version of the later document was held for the earlier one, and has not been released
@@ -58,12 +58,15 @@ func (h History) With(earlier, later *Facts, ofEarlier, ofLater []*Facts) Histor
 	})
 	for _, a := range ofEarlier {
 		for _, b := range ofLater {
-			if a.Number == b.Number && onlySuppliersDiffer(a, b) {
+			if a.Numbered() && a.Number == b.Number && onlySuppliersDiffer(a, b) {
 				h.SideBySide = true
 				h.EqualBefore = h.EqualBefore || a.Class == later.Class && (&pair{e: a, l: b}).totals() != differ
 			}
 		}
 	}
+	sameAccount := func(f *Facts) bool { return overlap(f.accounts, later.accounts) }
+	bothUseAccount := slices.ContainsFunc(ofEarlier, sameAccount) && slices.ContainsFunc(ofLater, sameAccount)
+	h.SharedAccount = h.SharedAccount || bothUseAccount && (h.Concurrent || h.SideBySide)
 	return h
 }
 

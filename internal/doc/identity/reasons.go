@@ -30,11 +30,11 @@ func (p *pair) suspicion() Suspicion {
 
 // mayShareNumber reports whether only their suppliers could tell two documents apart, as with the fees of franchisees.
 func (p *pair) mayShareNumber() bool {
-	suppliersMayDiffer := p.supplier.named && p.reason != nil && !p.reason.Final
+	suppliersMayDiffer := p.supplier.named && p.reason != nil && !p.reason.Final && !p.citesSameOrder()
 	sameNumber := p.link == identical || p.link == respelled
 	equalGoods := p.whole() && p.amounts() == agree && !p.otherGoods() && !p.sameDelivery()
-	return suppliersMayDiffer && sameNumber && equalGoods && p.l.Revision == documents.RevisionOriginal &&
-		(p.days == 0 || p.history.Suppliers >= ManySuppliers || p.scope == OtherPartner)
+	plausible := p.amongManySuppliers() || p.days == 0 && !p.sharesOwnAccount()
+	return suppliersMayDiffer && sameNumber && equalGoods && plausible && p.l.Revision == documents.RevisionOriginal
 }
 
 // agreements returns what the documents have in common.

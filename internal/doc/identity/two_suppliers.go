@@ -14,7 +14,7 @@ import (
 type SupplierReason struct {
 	Name  string // stored with decisions, so it must not change
 	Two   bool   // there are two suppliers; otherwise there may be one
-	Final bool   // it is a sign of one supplier, which outranks any sign of two
+	Final bool   // no History can overturn it
 	When  string // the condition, in plain text; it assumes that no earlier reason applies
 
 	applies func(*pair) bool
@@ -32,12 +32,12 @@ var supplierReasons = []SupplierReason{
 		When: "The suppliers have an identifier, a VAT identifier or a name in common.",
 	},
 	{
-		Name: "same-account", Final: true, applies: (*pair).sharesOwnAccount,
-		When: "Both ask for payment to one bank account, which is not a factor's or that of many suppliers.",
+		Name: "same-account", applies: (*pair).sharesOwnAccount,
+		When: "Both ask for payment to one bank account, which is not a factor's or known to serve several suppliers.",
 	},
 	{
-		Name: "one-order", Final: true, applies: (*pair).citesSameOrder,
-		When: "Both cite one order, which is not a placeholder or cited by many suppliers.",
+		Name: "one-order", applies: func(p *pair) bool { return p.citesSameOrder() && !p.orderServesBoth() },
+		When: "Both cite one order, which is not a placeholder or known to serve several suppliers.",
 	},
 	{
 		Name: "held-before", applies: func(p *pair) bool { return p.history.HeldBefore },
@@ -111,6 +111,12 @@ func (p *pair) sharesIdentifier() bool {
 
 func (p *pair) sharesOwnAccount() bool {
 	return overlap(p.e.ownAccounts(), p.l.ownAccounts()) && !p.history.SharedAccount
+}
+
+// orderServesBoth reports whether two established suppliers cite an order for other goods, as they would a cost centre.
+func (p *pair) orderServesBoth() bool {
+	return (p.history.Concurrent || p.history.SideBySide) && p.whole() && p.items() != agree && p.amounts() == differ &&
+		!p.mayBeConvertedVersion()
 }
 
 // ownAccounts returns the bank accounts of the party that numbers the document.
@@ -190,7 +196,7 @@ func (p *pair) mayBeResent() bool {
 		return true // a converter may cut or translate the descriptions
 	case p.items() == differ, p.e.Revision == documents.RevisionCancel && p.e.LineCount == 0:
 		return false
-	case p.orders() == agree, p.sameDelivery():
+	case p.orders() == agree && !p.orderServesBoth(), p.sameDelivery():
 		return true
 	}
 	// Many suppliers bill the same fee or product. A copy through a second partner is not redated.
@@ -201,8 +207,11 @@ func (p *pair) mayBeResent() bool {
 // bothEstablished needs three suppliers, because two may be one supplier before and after a change of name. Likewise, a supplier
 // that uses two formats may be known under two identities.
 func (p *pair) bothEstablished() bool {
-	manySuppliers := p.scope == OtherPartner || p.history.Suppliers >= ManySuppliers
-	return p.history.BothKnown && manySuppliers && !p.mayBeConvertedVersion()
+	return p.history.BothKnown && p.amongManySuppliers() && !p.mayBeConvertedVersion()
+}
+
+func (p *pair) amongManySuppliers() bool {
+	return p.scope == OtherPartner || p.history.Suppliers >= ManySuppliers
 }
 
 func (p *pair) mayBeConvertedVersion() bool {

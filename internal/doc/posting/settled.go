@@ -28,6 +28,9 @@ func (s *situation) settles(c Candidate) bool {
 	if c.Result.Verdict == identity.Same && !s.revises() {
 		return true
 	}
+	if s.followsByCitation(&c) {
+		return false
+	}
 	if s.Operator.Held != nil && s.Operator.Held.Shown == c.ID || !c.Result.OneDocument {
 		return false
 	}

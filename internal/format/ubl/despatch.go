@@ -53,13 +53,17 @@ func mapUBLDespatch(ic *edi.Interchange, i int, b *edi.Body, by *mapping.Reading
 	})
 }
 
-// deliveryNotes reads the delivery notes among the document references with the given name.
+// deliveryNotes reads the delivery notes and despatch advices among the document references with the given name.
 func (m *ublDespatch) deliveryNotes(list *[]model.Reference, parent edi.Element, name string) {
 	for e := range parent.All(name) {
 		kind := cmp.Or(e.Child("DocumentTypeCode"), e.Child("DocumentType"))
-		if shipment.IsNoteType(kind.Text()) {
+		switch {
+		case shipment.IsNoteType(kind.Text()):
 			m.Take(kind)
 			m.AddReference(list, "delivery_note", e.Child("ID"))
+		case kind.Text() == "351": // UNTDID 1001
+			m.Take(kind)
+			m.AddReference(list, "despatch_advice", e.Child("ID"))
 		}
 	}
 }

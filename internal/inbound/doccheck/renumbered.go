@@ -108,7 +108,15 @@ func (l *renumberedLookup) queue(b *pgx.Batch) {
 // checkedReference returns the part of the message's stamp that is its control reference, with the slashes around it. It
 // returns "" if there is none, or if it is part of a key that detects drift.
 func (x *message) checkedReference() string {
-	if x.Envelope.ControlReference == "" || cmp.Or(x.Owner.Policy.ControlReference, "unique") == "unique" {
+	if cmp.Or(x.Owner.Policy.ControlReference, "unique") == "unique" {
+		return ""
+	}
+	return x.stampedReference()
+}
+
+// stampedReference is like checkedReference, whatever the key detects.
+func (x *message) stampedReference() string {
+	if x.Envelope.ControlReference == "" {
 		return ""
 	}
 	stamp := x.stamp()

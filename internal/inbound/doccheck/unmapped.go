@@ -15,7 +15,7 @@ import (
 // An unmapped X12 message, or any unmapped message without a number, is identified by its content, so it has no candidates by
 // number. It is compared with two earlier messages of its series instead: one with the same values, which it may repeat in
 // another notation, and one with the same control reference, from which it may have drifted. The interchange key finds that
-// drift only under control_reference: unique.
+// drift only under control_reference: unique, and if the sender has not changed its address.
 
 // A control reference is no evidence if constantUses of the partner's last 50 interchanges have it, or if two live messages
 // of the series do: the partner then sends one reference always, or every day.
@@ -35,6 +35,7 @@ type seriesOfInterchange struct {
 type unmappedSeries[T any] struct {
 	seriesOfInterchange
 	reference string
+	keyed     bool // the interchange key detects a drift from the same sender
 	issuer    documents.Identifier
 	messages  []unmappedMessage[T]
 	found     []*documents.Candidate // newest first
@@ -72,7 +73,8 @@ func (l *unmappedLookup[T]) add(asker T, x *message) {
 	if !known {
 		i = len(l.series)
 		l.index[key] = i
-		l.series = append(l.series, unmappedSeries[T]{seriesOfInterchange: key, reference: x.checkedReference(), issuer: x.profile.Issuer})
+		l.series = append(l.series, unmappedSeries[T]{seriesOfInterchange: key, reference: x.stampedReference(),
+			keyed: x.checkedReference() == "", issuer: x.profile.Issuer})
 	}
 	l.series[i].messages = append(l.series[i].messages, unmappedMessage[T]{asker, x.i, x.unmapped})
 }
@@ -96,7 +98,7 @@ func (l *unmappedLookup[T]) queue(b *pgx.Batch, found func(T, *documents.Candida
 		for _, m := range s.messages {
 			values = append(values, m.values)
 		}
-		if _, asked := isConstant[s.Interchange]; !asked && s.reference != "" {
+		if _, asked := isConstant[s.Interchange]; !asked && !s.keyed {
 			isConstant[s.Interchange] = false
 			queueReferenceUses(b, s.Partner, s.reference, func(n int) { isConstant[s.Interchange] = n >= constantUses })
 		}
@@ -158,7 +160,8 @@ func (s *unmappedSeries[T]) report(constantReference bool, found func(T, *docume
 	var sameReference []*documents.Candidate
 	for _, c := range slices.Backward(s.found) {
 		byValues[c.ValuesHash] = c
-		if s.reference != "" && strings.Contains(c.Stamp, s.reference) && c.Live && c.Issuer == s.issuer && c.MessageID != s.MessageID {
+		undetected := c.MessageID != s.MessageID && (!s.keyed || c.Issuer != s.issuer)
+		if s.reference != "" && strings.Contains(c.Stamp, s.reference) && c.Live && undetected {
 			sameReference = append(sameReference, c)
 		}
 	}
