@@ -19,19 +19,20 @@ type Brought struct {
 	MessageSHA256 [32]byte
 	Over          bool      // replaced or cancelled
 	Key           uuid.UUID // see Stored.Key
+	Test          bool
 }
 
 // QueueBroughtBy reads the documents that were received under an interchange key, in order.
 func QueueBroughtBy(b *pgx.Batch, partnerID, messageID string, each func(Brought)) {
 	b.Queue(`
 select document_id, class, number, epoch, message_sha256, superseded_by is not null or cancelled_by is not null,
-  coalesce(erp_key, document_id)
+  coalesce(erp_key, document_id), test
 from document
 where partner_id = $1 and message_id = $2
 order by document_id`, partnerID, messageID).Query(func(rows pgx.Rows) error {
 		var d Brought
 		var sum []byte
-		_, err := pgx.ForEachRow(rows, []any{&d.ID, &d.Class, &d.Number, &d.Epoch, &sum, &d.Over, &d.Key}, func() error {
+		_, err := pgx.ForEachRow(rows, []any{&d.ID, &d.Class, &d.Number, &d.Epoch, &sum, &d.Over, &d.Key, &d.Test}, func() error {
 			d.MessageSHA256 = [32]byte(sum)
 			each(d)
 			return nil

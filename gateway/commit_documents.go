@@ -143,7 +143,7 @@ type documentCreated struct {
 // appendCreated appends the document.created event of d, unless d is a test document.
 func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outbox.Event {
 	p, i := d.r.p, d.MessageIndex
-	if p.isTest() {
+	if p.isTest() || d.Document.Test {
 		return events
 	}
 	var reverses uuid.UUID

@@ -361,7 +361,7 @@ func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool) (doc *
 	defer func() {
 		if e := recover(); e != nil {
 			err = fmt.Errorf("panic: %v\n%s", e, debug.Stack())
-		} else if doc != nil && p.isTest() {
+		} else if doc != nil && (p.isTest() || msgtype.MarksTest(doc.Function)) {
 			doc.Test = true
 		}
 	}()

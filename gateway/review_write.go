@@ -25,7 +25,7 @@ func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
 		if len(ids) < MaxNames {
 			x.result.Omitted = append(x.result.Omitted, d.Number)
 		}
-		if ids = append(ids, d.ID); !x.alert.Test {
+		if ids = append(ids, d.ID); !x.alert.Test && !d.Test {
 			e := x.g.newEvent(x.in.now, x.owner, outbox.KindEvent, outbox.DocumentSuperseded, d.ID.String(),
 				documentSuperseded{Document: d.ID, By: x.alert.ID, Cancelled: true, Number: d.Number, Class: d.Class, Key: d.Key,
 					Reverse: x.pl.toReverse[d.ID]})

@@ -32,7 +32,7 @@ var mappingChecks = []Check{
 	{"big-repeated", "warning", "35", duplicate, "BIG occurs more than once; the first is used."},
 	{"bsn-repeated", "warning", "35", duplicate, "BSN occurs more than once; the first is used."},
 	{"type-unknown", "warning", "12", incorrect, "The type, such as RA in BIG07, does not say whether the document is a debit or a credit, or a UBL type code contradicts the root element. Review the document before paying."},
-	{"function-unknown", "warning", "12", incorrect, "The function of an invoice does not say whether it is to be paid, that of another document marks it as a test, a draft, on hold or withdrawn, or an X12 purpose code has no known meaning for the document. It is treated as an original."},
+	{"function-unknown", "warning", "12", incorrect, "The function of an invoice does not say whether it is to be paid, that of another document marks it as a test, a draft, on hold or withdrawn, or an X12 purpose code has no known meaning for the document."},
 	{"type-missing", "warning", "13", missing, "1001 is empty."},
 	{"partial-function", "warning", "12", incorrect, "The message function code indicates a partial document."},
 	{"date-empty", "warning", "13", missing, "DTM is empty or all zeros."},

@@ -34,7 +34,11 @@ func (f *Facts) fields(c *codec) {
 	if f.byContent {
 		byContent = 1
 	}
-	c.numbers(&test, &byContent, &revision, &stage, &f.LineCount)
+	void := 0
+	if f.MayBeVoid {
+		void = 1
+	}
+	c.numbers(&test, &void, &byContent, &revision, &stage, &f.LineCount)
 	content, undated := string(f.Content[:]), string(f.Undated[:])
 	c.texts(&content, &undated, &f.Class, &f.TypeCode, &f.Number, &f.Date, (*string)(&f.Format), &f.Sender, &f.Sent, &f.Cut,
 		&f.messageType, &f.currency, &f.due, &f.gross, &f.net, &f.order, &f.deliveries, &f.period, &f.release, &f.shipTo,
@@ -42,6 +46,7 @@ func (f *Facts) fields(c *codec) {
 	if c.reading {
 		f.Test, f.byContent, f.Revision = test == 1, byContent == 1, documents.Revision(revision)
 		f.stage = msgtype.Stage(stage)
+		f.MayBeVoid = void == 1
 		copy(f.Content[:], content)
 		copy(f.Undated[:], undated)
 	}

@@ -17,6 +17,7 @@ import (
 // Facts holds the values by which a document is compared. It does not retain the document.
 type Facts struct {
 	Test                          bool
+	MayBeVoid                     bool   // it is neither an invoice nor a test, and its function says that it may not be in force
 	OrderReference                string // as sent
 	Class, TypeCode, Number, Date string
 	Format                        documents.Format
@@ -117,6 +118,7 @@ func Summarise(d *documents.Document) *Facts {
 		f.buyer = partyOf(d, "buyer", "invoicee")
 		f.stage = msgtype.FunctionOf(d.Function).Stage
 	}
+	f.MayBeVoid = !class.Payable && !d.Test && msgtype.MayBeVoid(d.Function)
 	if strings.HasPrefix(d.Issuer.Scheme, "unb:") || strings.HasPrefix(d.Issuer.Scheme, "isa:") {
 		f.address = d.Issuer.Value
 	}

@@ -42,6 +42,9 @@ func MayBeVoid(code string) bool {
 	return false
 }
 
+// MarksTest reports whether a stored function code says that a document is test data.
+func MarksTest(code string) bool { return code == "53" || code == "x12:77" }
+
 // ProvisionalFunctions returns the stored codes of the functions whose stage is Provisional, in no particular order.
 func ProvisionalFunctions() (codes []string) {
 	for code, f := range functions {

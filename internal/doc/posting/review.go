@@ -18,6 +18,7 @@ const (
 	suspicionCancelled  identity.Suspicion = "cancelled-document"
 	suspicionImported   identity.Suspicion = "imported-number"
 	suspicionUncompared identity.Suspicion = "uncompared-shipment"
+	suspicionNotInForce identity.Suspicion = "not-in-force"
 	suspicionTwin       identity.Suspicion = "other-number"
 	suspicionNewAccount identity.Suspicion = checks.NewBankAccount
 )
@@ -38,6 +39,7 @@ var suspicions = map[identity.Suspicion]struct {
 	suspicionCancelled:    {NoteCancelled, "sent again after it was cancelled"},
 	suspicionImported:     {NoteProbableHeld, "may duplicate a document of the previous gateway"},
 	suspicionUncompared:   {NoteInReview, "could not be compared with all earlier shipments"},
+	suspicionNotInForce:   {NoteInReview, "is marked as a draft, on hold or withdrawn"},
 	suspicionTwin:         {NoteInReview, "may duplicate a document with another number"},
 	suspicionNewAccount:   {NoteInReview, "sent with a new bank account"},
 

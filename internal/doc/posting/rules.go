@@ -49,6 +49,16 @@ var repeatRules = []Rule{
 		detail:  (*situation).absorbImported,
 	},
 	{
+		Name: "may-not-be-in-force", Action: Hold,
+		When: "It is not an invoice, its [function](documents.md#issuer-and-function) marks it as a draft, on hold or " +
+			"withdrawn, its content is new, and no operator has seen it.",
+		applies: func(s *situation) bool { return s.Operator == nil && s.Facts.MayBeVoid && s.sameContent() < 0 },
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, suspicionNotInForce, identity.Reason{Code: "not-in-force", Text: "Its message function says that it may " +
+				"not be in force. Post it only if the partner confirms it. To end an earlier document, ask for a cancellation."})
+		},
+	},
+	{
 		Name: "repeat-of-former-partner", Action: Absorb,
 		When:    "Its content is in force under a partner that had the sender's address before.",
 		applies: func(s *situation) bool { return s.kind == matchDuplicate && s.foreign() },

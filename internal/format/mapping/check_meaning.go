@@ -24,9 +24,12 @@ func (m *State) CheckFunction(at edi.Location) {
 	case f.Stage == msgtype.Unclear && payable:
 		m.Warn("function-unknown", at, "the function %s does not say whether the invoice is to be paid, so it needs "+
 			"review before payment; documents.roles.functions can give it a meaning", codeAndName(code, f.Name))
+	case msgtype.MarksTest(code) && !payable:
+		m.Warn("function-unknown", at, "with the function %s the document is test data, and has no business effect",
+			codeAndName(code, f.Name))
 	case msgtype.MayBeVoid(code) && !payable:
-		m.Warn("function-unknown", at, "with the function %s the document may not be in force, but it is treated as an "+
-			"original; ask the partner whether it applies", codeAndName(code, f.Name))
+		m.Warn("function-unknown", at, "with the function %s the document may not be in force, so it needs review before it "+
+			"takes effect", codeAndName(code, f.Name))
 	case f.Name == "", f.Stage == msgtype.Unclear && !m.IsResponse() && !m.IsChange():
 		m.Warn("function-unknown", at, "the function %s has no known meaning for this kind of document, which is treated "+
 			"as an original", codeAndName(code, f.Name))

@@ -97,7 +97,8 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 	ender := d.Ender(&e.Message)
 	for _, old := range d.Ends {
 		end := Ending{Partner: d.Matched.Partner, Old: old, New: ender.ID, Sent: ender.Stamp,
-			Cancel: ender.Facts.Revision == documents.RevisionCancel, Test: x.Test, Number: ender.Facts.Number, Class: x.class().Name}
+			Cancel: ender.Facts.Revision == documents.RevisionCancel, Test: x.Test || ender.Facts.Test,
+			Number: ender.Facts.Number, Class: x.class().Name}
 		m.Ended = append(m.Ended, end)
 		m.void[old] = true
 	}

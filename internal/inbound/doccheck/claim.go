@@ -282,7 +282,7 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	gd.Contents, gd.Documents, gd.Stamp = [][32]byte{x.content}, []uuid.UUID{x.documentID()}, x.stamp()
 	c.guards, c.byKey[gd.GuardRef] = append(c.guards, gd), group
 	// A waived message must never be posted, and the recorded decision about a released one must be replaced.
-	group.related = x.Messages.Waived(x.i) || ck.Ruling.releases() || x.sampled
+	group.related = x.Messages.Waived(x.i) || ck.Ruling.releases() || x.sampled || x.facts.MayBeVoid
 	c.shipments.add(claimedPost{x, group}, x)
 	c.unmapped.add(group, x)
 	c.renumbered.add(ck, x, func(posting.Ref) { group.related = true })

@@ -93,6 +93,7 @@ func (r reread) refresh(ctx context.Context, originals Originals, k *dedup.Key) 
 		return err
 	case d != nil:
 		stored := c.Facts
+		d.Test = stored.Test // consumers have the tests that earlier releases posted as real documents
 		c.Facts = factsOfDocument(d)
 		c.Facts.Sender, c.Facts.Sent = stored.Sender, stored.Sent
 		// A respelled return to earlier content keeps that digest, because event IDs count such returns; see adoptContent.

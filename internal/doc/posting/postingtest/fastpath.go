@@ -36,7 +36,7 @@ func (l *Ledger) takesFastPath(m Message, e *posting.Evidence) bool {
 	if m.summaries == nil || len(e.Own.Documents) > 0 || e.Own.Imported || e.Operator != nil && e.Operator.Held != nil {
 		return false
 	}
-	if m.Facts.IsCorrection() {
+	if m.Facts.IsCorrection() || m.Facts.MayBeVoid {
 		return false
 	}
 	return !slices.ContainsFunc(e.Candidates, func(c posting.Candidate) bool {
