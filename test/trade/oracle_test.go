@@ -230,7 +230,7 @@ func (o *oracle) groupOfCorrection(v *version) string {
 	d, m := v.document, o.first(v)
 	repeats := slices.ContainsFunc(d.versions[:v.n-1], v.means)
 	correctsHeader := v.change == partyChanged || v.change == orderChanged
-	mayAdd := !d.supplier.canMark(d.class) // a corrected invoice does not say that it replaces its original
+	mayAdd := !d.supplier.canMark(d.class)                // a corrected invoice does not say that it replaces its original
 	mayCorrectOneLine := d.supplier.citing == citesOnLine // the reference does not say that the whole document is replaced
 	if repeats || mayCorrectOneLine || v.withoutParties || correctsHeader || mayAdd || slices.ContainsFunc(d.versions[:v.n], o.equalsAnother) {
 		return otherCorrections
