@@ -38,7 +38,7 @@ func (r reviewer) stuckTask() string {
 // park creates the subscription "erp" and parks one of acme's events for it.
 func (r reviewer) park(event string) {
 	r.T.Helper()
-	spec := `{"webhook":{"url":"https://erp.example/","secrets":["erp"]}}`
+	spec := `{"from":"now","webhook":{"url":"https://erp.example/","secrets":["erp"]}}`
 	if a := r.Ask(r.Tokens[accounts.Admin], http.MethodPut, "/subscriptions/erp", spec, "Content-Type", "application/json"); a.Status != http.StatusOK {
 		r.T.Fatalf("%d %s", a.Status, a.Body)
 	}
