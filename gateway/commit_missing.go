@@ -33,21 +33,47 @@ func isAccepted(f dedup.Fate) bool {
 	return f == dedup.Posted || f == dedup.Absorbed || f == dedup.Held || f == dedup.Pending
 }
 
+func isProcessed(f dedup.Fate) bool { return isAccepted(f) && f != dedup.Pending }
+
+// justAccepted reports whether r has accepted message i. Unless the whole interchange is test data, a deferred message counts
+// when it is processed, because its function may be unknown until then.
+func (r *result) justAccepted(i int) bool {
+	before, after := r.before[i], r.variant.Messages[i].Fate
+	if r.p.isTest() {
+		return !isAccepted(before) && isAccepted(after)
+	}
+	return !isProcessed(before) && isProcessed(after)
+}
+
+// isOneSidedTest reports whether only one side treats message i as a test: the sender by marking it, or the gateway because of a
+// testing stage.
+func (p *part) isOneSidedTest(i int) bool {
+	marked := p.ic.Test || i < len(p.results) && p.results[i].testFunction
+	return marked != stagekey.Is(p.key.ID)
+}
+
 // testData returns the record of the documents that r has just accepted as test data, and that may be real.
 func (r *result) testData(in *deliveryState) (_ missing.Record, found bool) {
 	p := r.p
-	if p == nil || r.variant == nil || !p.isTest() || p.isAgreedTest() {
+	if p == nil || r.variant == nil {
 		return missing.Record{}, false
 	}
-	tests, first := missing.Tests{Key: p.key.ID, SHA256: r.variant.SHA256[:]}, 0
-	for i, before := range r.before {
-		if isAccepted(before) || !isAccepted(r.variant.Messages[i].Fate) || slices.Contains(missing.AnswerTypes, p.ic.Messages[i].Type.Type) {
+	tests, first := missing.Tests{Key: p.key.ID, SHA256: r.variant.SHA256[:]}, -1
+	for i := range r.before {
+		if !p.isOneSidedTest(i) {
+			tests.Mixed = true
 			continue
 		}
-		if tests.Documents == nil {
+		if !r.justAccepted(i) || slices.Contains(missing.AnswerTypes, p.ic.Messages[i].Type.Type) {
+			continue
+		}
+		if first < 0 {
 			first = i
 		}
 		tests.Add(p.nameDocument(i))
+	}
+	if first < 0 {
+		return missing.Record{}, false
 	}
 	ref := missing.Ref{Partner: p.owner.ID, Kind: missing.TestFlagged, ID: missing.IDOf(tests.Key, tests.SHA256, first)}
 	if stagekey.Is(p.key.ID) {
@@ -57,7 +83,7 @@ func (r *result) testData(in *deliveryState) (_ missing.Record, found bool) {
 			tests.InTesting = hub.ID
 		}
 	}
-	return missing.New(ref, in.now, tests), tests.Documents != nil
+	return missing.New(ref, in.now, tests), true
 }
 
 func (p *part) nameDocument(i int) missing.Document {

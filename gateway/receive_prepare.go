@@ -253,6 +253,7 @@ func (p *part) keep(j messageResult, doc *documents.Document, id doccheck.Identi
 	if j.status == dedup.Posted && !j.checkedOnly {
 		p.noteSSCCs(len(p.results), doc)
 	}
+	j.testFunction = doc != nil && msgtype.MarksTest(doc.Function)
 	p.results = append(p.results, j)
 	if len(p.results) <= maxListed {
 		n := ""

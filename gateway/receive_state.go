@@ -139,8 +139,9 @@ type messageResult struct {
 	mapped      bool // it has a document
 	checkedOnly bool // the document was mapped with documents.Reading.CheckOnly, and cannot be posted
 
-	unsupported bool // the partner may not send this type
-	corrected   bool // its type is "corrected invoice"
+	unsupported  bool // the partner may not send this type
+	corrected    bool // its type is "corrected invoice"
+	testFunction bool // its message function marks it as a test
 }
 
 func (p *part) rejectMessage(i int, errs ...*edi.Error) messageResult {

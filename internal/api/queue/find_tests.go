@@ -43,7 +43,8 @@ func findTests(ctx context.Context, s *Search) error {
 		if item.Partner != k.Partner {
 			item.Supplier = orZero(known[k.Partner]).Name
 		}
-		if item.Count == len(k.entry.Documents)+k.entry.Omitted && len(k.entry.SHA256) == 32 { // otherwise its amount is not theirs
+		wholeInterchange := !k.entry.Mixed && item.Count == len(k.entry.Documents)+k.entry.Omitted
+		if wholeInterchange && len(k.entry.SHA256) == 32 { // otherwise its amount is not theirs
 			item.Rejected = &dedup.Asked{Ref: dedup.Ref{Partner: k.Partner, ID: k.entry.Key}, SHA256: [32]byte(k.entry.SHA256)}
 		}
 		item.Summary = locale.Count(item.title, item.Count)

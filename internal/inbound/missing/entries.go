@@ -19,6 +19,7 @@ type Tests struct {
 	InTesting string     `json:"in_testing,omitempty"` // the sender or hub whose testing stage is the cause
 	Documents []Document `json:"documents"`
 	Omitted   int        `json:"omitted,omitempty"` // the number of further documents
+	Mixed     bool       `json:"mixed,omitempty"`   // the interchange also has messages that need no record
 }
 
 // IDOf returns the ID of the record for the test documents of an interchange, of which the first has the given index.

@@ -23,7 +23,7 @@ import (
 const (
 	Rejection    = "rejection"
 	Refusal      = "refusal"
-	TestFlagged  = "test_flagged"  // Tests with the test indicator, from a live partner
+	TestFlagged  = "test_flagged"  // Tests with the test indicator or function, from a live partner
 	TestingStage = "testing_stage" // Tests without the test indicator
 	UnreadFile   = "unread_file"
 )

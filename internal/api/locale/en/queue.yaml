@@ -60,8 +60,8 @@ queue.payment_checks: Payment checks of organisation {0} are to be switched {1}.
 queue.go_live: The partner is to leave the testing stage.
 queue.certificate.expires: Certificate {0} expires on {1}.
 queue.certificate.expired: Certificate {0} expired on {1}.
-queue.test_flagged.one: 1 document has the test indicator, so it was acknowledged but not passed on. If it is real, ask the partner to resend it as production data.
-queue.test_flagged.other: "{0} documents have the test indicator, so they were acknowledged but not passed on. If they are real, ask the partner to resend them as production data."
+queue.test_flagged.one: 1 document is marked as a test, so it was acknowledged but not passed on. If it is real, ask the partner to resend it as production data.
+queue.test_flagged.other: "{0} documents are marked as tests, so they were acknowledged but not passed on. If they are real, ask the partner to resend them as production data."
 queue.silent: An expected delivery is overdue.
 queue.gap.one: 1 control reference is missing between {1} and {2}.
 queue.gap.other: "{0} control references are missing between {1} and {2}."

@@ -121,6 +121,61 @@ func TestTestDataThatMayBeRealIsCountedUntilItIsResent(t *testing.T) {
 	}
 }
 
+func TestDocumentWithTheFunctionTestIsCountedUntilItIsResent(t *testing.T) {
+	t.Parallel()
+	x810 := func(reference int, purpose string) string {
+		return fmt.Sprintf("ISA*00*          *00*          *14*%s  *14*9520002000019  *261128*0914*U*00401*%09d*0*P*>~"+
+			"GS*IN*COVE*HOME*20261128*0914*%[2]d*X*004010~ST*810*0001~BIG*20261127*RE-1******%s~N1*SE*Cove*92*COVE~"+
+			"IT1*1*2*EA*5**VN*A1~TDS*1000~SE*6*0001~GE*1*%[2]d~IEA*1*%09[2]d~", senders["cove"], reference, purpose)
+	}
+	invoic := func(reference int, function string) string {
+		return invoice("cove", reference, fmt.Sprintf("RE-%d+9", reference), "RE-1+"+function)
+	}
+	for name, c := range map[string]struct{ inTesting, marked, real string }{
+		"INVOIC": {invoic(1, "53"), invoic(2, "53"), invoic(3, "9")},
+		"810":    {x810(1, "77"), x810(2, "77"), x810(3, "00")},
+	} {
+		for _, processing := range []string{"inline", "deferred"} {
+			t.Run(name+" "+processing, func(t *testing.T) {
+				t.Parallel()
+				r := newRig(t)
+				receive := func(text string) {
+					r.Receive("cove", "", text)
+					job, err := r.Gateway.Deferred().Take(t.Context(), "cove", time.Minute)
+					if r.must(err); job != nil {
+						r.must(job.Do(t.Context()))
+					}
+				}
+				r.addInTesting("cove", `, types: [INVOIC, "810"], processing: `+processing)
+				receive(c.inTesting)
+				r.wantRows("testing_stage")
+				r.goLive("cove")
+				r.wantRows("test_flagged")
+				receive(c.marked)
+				receive(c.marked)
+				r.wantRows("test_flagged", "medium 1")
+				r.purge()
+				r.wantRows("test_flagged", "medium 1")
+				receive(c.real)
+				r.wantRows("test_flagged")
+			})
+		}
+	}
+}
+
+func TestRealDocumentBesideATestIsNotCounted(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	_, test, _ := strings.Cut(invoice("acme", 2, "RE-2+9", "RE-2+53", "UNH+1+", "UNH+2+", "+1'UNZ+1+2'", "+2'UNZ+2+1'"), "'")
+	r.Receive("acme", "", invoice("acme", 1, "UNZ+1+1'", test))
+	r.wantRows("test_flagged", "medium 1")
+	var list api.Queue
+	r.Get(accounts.Viewer, "/queue", &list)
+	if len(list.Items) != 1 || list.Items[0].Number != "RE-2" || list.Items[0].More != 0 || list.Items[0].Amount.String() != "" {
+		t.Errorf("the queue has %+v, want RE-2 without the total of its interchange", list.Items)
+	}
+}
+
 func TestOnlyTheSameDocumentEndsTestData(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
