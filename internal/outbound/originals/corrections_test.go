@@ -28,17 +28,18 @@ func TestCorrectionWithoutEffectIsNotDelivered(t *testing.T) {
 	for _, c := range []struct {
 		name, clock string
 		message     string
+		posted      int // 0 if it is held
 		delivered   bool
 	}{
-		{"original", "0100", invoic(1, 1), true},
-		{"replacement", "0300", correction(1, replace, "newest"), true},
-		{"outdated replacement", "0200", correction(1, replace, "late"), false},
-		{"outdated cancellation", "0210", correction(1, cancel, "late"), false},
-		{"cancellation", "0500", correction(1, cancel, "final"), true},
-		{"replacement before the cancellation", "0400", correction(1, replace, "later"), false},
+		{"original", "0100", invoic(1, 1), 1, true},
+		{"replacement", "0300", correction(1, replace, "newest"), 1, true},
+		{"outdated replacement", "0200", correction(1, replace, "late"), 1, false},
+		{"late cancellation of a live document", "0210", correction(1, cancel, "late"), 0, false},
+		{"cancellation", "0500", correction(1, cancel, "final"), 1, true},
+		{"replacement before the cancellation", "0400", correction(1, replace, "later"), 1, false},
 	} {
 		text := sentAt(c.clock, c.message)
-		if got := r.Receive("acme", "", text); got.Posted != 1 {
+		if got := r.Receive("acme", "", text); got.Posted != c.posted {
 			t.Fatalf("%s posted %d documents", c.name, got.Posted)
 		}
 		var want []string
@@ -46,6 +47,9 @@ func TestCorrectionWithoutEffectIsNotDelivered(t *testing.T) {
 			want = []string{"-" + c.clock + ".edi", text}
 		}
 		r.expect(c.name, want...)
+	}
+	if held := r.One(`select string_agg(right(message_id, 4), ' ') from drift_alert`); held != "0210" {
+		t.Errorf("the interchanges %s were held, want only the late cancellation", held)
 	}
 	outdated := uuid.MustParse(r.One(`select event_id::text from outbox where type = 'document.created' and body ->> 'message_id' like '%:0200'`))
 	if got, err := r.Services.Subscriptions.Handovers(t.Context(), "acme", []uuid.UUID{outdated}); err != nil || len(got) != 0 {
