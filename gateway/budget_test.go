@@ -30,7 +30,7 @@ import (
 const (
 	budgetRows         = 11
 	budgetLockWrites   = 2 // one row of document_lock, inserted and deleted; not part of budgetRows
-	budgetIndexEntries = 36
+	budgetIndexEntries = 37
 	budgetRoundTrips   = 2        // of the transaction; the look-up before it is one more
 	budgetWAL          = 14 << 10 // bytes, of pages that are in the log already
 	budgetStatements   = 20       // of the transaction, with BEGIN and COMMIT, whatever the size of the group

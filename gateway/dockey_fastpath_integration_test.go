@@ -40,6 +40,7 @@ func TestGatewayAgreesWithTheRulesOnEveryPairOfInvoices(t *testing.T) {
 	for i := range variants {
 		for j := range variants {
 			rules := newLedger(t)
+			r.exec(`delete from document`) // the ledger has no history either
 			number := fmt.Sprint(reference)
 			for minute, n := range []int{i, j} {
 				v := variants[n]

@@ -3,8 +3,13 @@ package gateway_test
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/posting"
 )
 
 // modelDocument is a row of the document table.
@@ -20,6 +25,7 @@ type modelDocument struct {
 	cancels        bool // it is a cancellation, which never stands
 	corrects       bool // it is a replacement or a cancellation
 	stamp          string
+	endedBy        string // stamp of the partner's replacement or cancellation
 	voided         string // stamp of what an operator put in the place of its interchange
 }
 
@@ -68,7 +74,10 @@ func (g *modelGuard) saying(says string) (known, holds bool) {
 func (g *modelGuard) lastSent() string { return cmp.Or(g.latest.voided, g.stamp) }
 
 // modelOrder has what the time, the reference and the position say: positive is newer.
-type modelOrder struct{ clock, counter, position int }
+type modelOrder struct {
+	clock, counter, position int
+	farApart                 bool // more than a wrong clock explains
+}
 
 func (o modelOrder) saysNewer() bool { return max(o.clock, o.counter, o.position) > 0 }
 
@@ -80,10 +89,45 @@ func (w *world) order(stamp, other string) modelOrder {
 	if o.clock == 0 && o.counter == 0 {
 		o.position = cmp.Compare(a[2], b[2])
 	}
+	at := func(stamp string) time.Time {
+		t, _ := time.Parse("20060102150405", stamp) // the model writes only valid times
+		return t
+	}
+	if o.farApart = at(a[0]).Sub(at(b[0])).Abs() > 13*time.Hour; o.farApart && w.unordered {
+		o.counter = 0
+	}
 	if w.controlReference == "unreliable" || w.controlReference == "unique_per_day" && a[0][:8] != b[0][:8] {
 		o.counter = max(o.counter, 0)
 	}
 	return o
+}
+
+// hasUnorderedReferences reports whether the earlier interchanges of r's sender show that its references do not count.
+func (w *world) hasUnorderedReferences(r *wanted) bool {
+	stamps := map[*wanted]string{}
+	for _, g := range w.guards {
+		for _, d := range g.rows {
+			if d.from != r && dedup.SenderOf(d.key) == dedup.SenderOf(r.key.id) {
+				stamps[d.from] = d.stamp
+			}
+		}
+	}
+	return posting.CountingOf(slices.Collect(maps.Values(stamps))) == posting.Unordered
+}
+
+// precedesEnd reports whether a message was sent before the one that ended the last document with its content.
+func (w *world) precedesEnd(g *modelGuard, says, stamp string) bool {
+	var end string
+	for _, d := range g.rows {
+		if d.says == says {
+			end = cmp.Or(d.voided, d.endedBy)
+		}
+	}
+	if end == "" {
+		return false
+	}
+	o := w.order(stamp, end)
+	return !o.saysNewer() && (o.position < 0 || o.counter < 0 || o.clock < 0 && o.farApart)
 }
 
 // resendsBatch reports whether r repeats the documents of the interchange that brought the last void version with some content.
@@ -137,14 +181,26 @@ func (w *world) post(r *wanted, i int) {
 	if old.stands() {
 		last = old
 	}
-	o, sinceLastSent := w.order(stamp, last.stamp), w.order(stamp, g.lastSent())
-	saysNewer := o.saysNewer() || revision && len(g.rows) == 1 && !last.corrects
-	newer := saysNewer && !o.saysOlder() && !sinceLastSent.saysOlder()
+	w.unordered = false // a repeat is first judged without the history
+	late := w.precedesEnd(g, d.says(), stamp)
+	w.unordered = !holds && w.hasUnorderedReferences(r)
+	late = late || w.precedesEnd(g, d.says(), stamp) || d.function == "7"
+	if row.cancels {
+		late = !old.stands()
+	}
+	o := w.order(stamp, last.stamp)
+	precedesRepeat := g.lastSent() != last.stamp && w.order(stamp, g.lastSent()).saysOlder()
+	firstCorrection := revision && len(g.rows) == 1 && !last.corrects
+	if firstCorrection && o.clock > 0 && (!row.cancels || o.farApart) {
+		o.counter = max(o.counter, 0)
+	}
+	saysNewer := o.saysNewer() || firstCorrection
+	newer := saysNewer && !o.saysOlder() && !precedesRepeat
 	older := !saysNewer && (o.clock < 0 && o.counter < 0 || o.position < 0) &&
 		slices.ContainsFunc(g.rows, func(d *modelDocument) bool { return w.order(stamp, d.stamp).counter > 0 })
 	cancelled := !old.stands() && g.latest.cancels
 	switch {
-	case holds, known && (!sinceLastSent.saysNewer() || d.function == "7" || !revision && old.stands() && old.corrects && w.resendsBatch(r, g, d.says())):
+	case holds, known && (late || !revision && old.stands() && old.corrects && w.resendsBatch(r, g, d.says())):
 		m.fate = absorbed
 		if holds && w.order(stamp, g.stamp).saysNewer() {
 			g.stamp = stamp
@@ -156,19 +212,20 @@ func (w *world) post(r *wanted, i int) {
 	case known,
 		row.cancels && d.class() == "invoice" && old.amount != d.amount, // it may be about another invoice
 		revision && tied && old.stands(),                                // either of two documents may be the original
-		revision && !newer && !older && (old.stands() || !row.cancels),
+		revision && !newer && (row.cancels && old.stands() || !row.cancels && !older),
 		revision && newer && !row.cancels && cancelled && o.position <= 0:
 		m.fate = held
 		r.held = append(r.held, i)
 		return
 	case revision && !newer: // it came after a newer one
-		row.superseded = true
+		row.superseded, row.endedBy = true, g.latest.stamp
 		g.rows = append(g.rows, row)
 		w.created(r, i)
 		return
 	case revision:
 		if old.stands() {
 			old.superseded, old.cancelled = !row.cancels, row.cancels
+			old.endedBy = stamp
 			w.events["document.superseded"]++
 		}
 		row.cancelled = row.cancels

@@ -28,6 +28,8 @@ type world struct {
 	names    map[[32]byte]string
 
 	keysBefore map[string]bool // the keys that existed before the current delivery
+
+	unordered bool // the references of the message that is being posted do not count
 }
 
 // settings are those of outcomes.md that the model varies.

@@ -33,13 +33,15 @@ const (
 	strangerAddress = "9520009999999"
 )
 
-// issued gives each number a date of its own, so that no message is a renumbered resend of another.
+// issued gives each number a date of its own, so that no message is a renumbered resend of another. The dates
+// are in different years, so that no correction can be meant for another number.
 func (d draft) issued() string {
 	serial, _ := strconv.Atoi(d.number[len("R-"):]) // every number has this form
+	year := 2026 - serial
 	if d.number[0] == 'F' {
-		serial += 10
+		year, serial = 2026, serial+10
 	}
-	return "DTM+137:" + time.Date(2026, 11, 28-serial, 0, 0, 0, 0, time.UTC).Format("20060102") + ":102"
+	return "DTM+137:" + time.Date(year, 11, 28-serial, 0, 0, 0, 0, time.UTC).Format("20060102") + ":102"
 }
 
 func (d draft) segments() []string {
