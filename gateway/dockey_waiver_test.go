@@ -119,7 +119,7 @@ func TestPoliciesYield(t *testing.T) {
 	t.Run("known by its number from a former gateway, it is absorbed", func(t *testing.T) {
 		r := newRig(t)
 		r.policy(refusing)
-		if im, faults := r.importing()(gateway.ImportRow{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: "R-2", Date: "2026", ReceivedAt: "2026-01-01"}); im.Counts.Added != 1 {
+		if im, faults := r.importing()(gateway.ImportRow{Partner: "acme", Kind: "document", Class: "invoice", Type: "380", Number: "R-2", Date: "2026-11-27", ReceivedAt: "2026-01-01"}); im.Counts.Added != 1 {
 			t.Fatalf("%+v", faults)
 		}
 		r.must("", interchange("REF2", wrong), gateway.First, gateway.ToldAccepted, "I1b")

@@ -287,8 +287,7 @@ func TestKeepingAReplacedOriginalDoesNotCallItValid(t *testing.T) {
 func TestDecisionThatWouldBeIgnoredIsRefused(t *testing.T) {
 	t.Parallel()
 	r := newTrade(t, documentKinds[0])
-	r.accepted(1, edition{"A", 10, 0})
-	r.exec(`delete from document; update document_key set imported = true, contents = '', document_ids = '{}'`) // as an import leaves it
+	r.importRows(gateway.ImportRow{Kind: "document", Class: "invoice", Type: "380", Number: "A", Date: "2026-11-27"})
 	r.accepted(2, edition{"A", 20, 5})
 	for _, choice := range []gateway.Choice{gateway.Replace, gateway.ProcessAsNew} {
 		if why := r.refused(gateway.Decision{Choice: choice}, gateway.DoesNotPost).Error(); !strings.Contains(why, "keep_original") {
