@@ -21,9 +21,10 @@ func queueCandidatesOf(b *pgx.Batch, found func(*Candidate), sql string, args ..
 	})
 }
 
-// QueueIssuers queues a lookup of one document for each of a partner's first issuer keys, up to limit.
+// QueueIssuers queues a lookup of one live document for each of a partner's first issuer keys, up to limit.
 func QueueIssuers(b *pgx.Batch, partner string, limit int, found func(*Candidate)) {
-	const first = `select ` + issuerKey + ` as issuer, ctid as address from document where partner_id = $1`
+	const first = `select ` + issuerKey + ` as issuer, ctid as address from document
+		where partner_id = $1 and superseded_by is null and cancelled_by is null`
 	queueCandidatesOf(b, found, `
 		with recursive issuers as (
 			(`+first+` order by 1 limit 1)

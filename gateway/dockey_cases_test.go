@@ -334,7 +334,7 @@ func testCorrectionUnderAnotherNumber[R receiver](t *testing.T, start func(*test
 	}{
 		"replacement":                {[]string{original, replacement}, "posted", "B=7"},
 		"both in one payload":        {[]string{original + replacement}, "posted", "B=7"},
-		"original arrives late":      {[]string{replacement, original}, "held document-held", "B=7"},
+		"original arrives late":      {[]string{replacement, original}, "posted document-void", "B=7"},
 		"original is resent":         {[]string{original, replacement, billed("R3", "A", bill{sent: "261129:1200"})}, "held document-held", "B=7"},
 		"replacement is resent":      {[]string{original, replacement, strings.ReplaceAll(replacement, "R2'", "R3'")}, "absorbed", "B=7"},
 		"replacement is cancelled":   {[]string{original, replacement, billed("R3", "B", bill{function: "1", total: "7", sent: "261129:1200"})}, "posted", ""},

@@ -99,6 +99,8 @@ func TestSuppliersAreToldApartByIdentifiersAndHistory(t *testing.T) {
 		{"two partners", nil, sale{partner: "bolt"}, sale{supplier: "B"}, "other-partner-or-year"},
 		{"own articles under two orders", known, sale{header: "RFF+ON:71'", lines: "RYE:SA=10"},
 			sale{supplier: "B", header: "RFF+ON:72'", lines: "RYE:SA=10"}, "same-particulars"},
+		{"new name and order from one supplier", []sale{{supplier: "B", number: "2"}}, sale{header: "RFF+ON:71'"},
+			sale{supplier: "B", header: "RFF+ON:72'"}, "same-particulars"},
 		{"two orders", hub, sale{header: "RFF+ON:71'"}, sale{supplier: "B", header: "RFF+ON:72'"}, "other-orders"},
 		{"round total on the next day", known, sale{}, sale{supplier: "B", day: "21"}, "may-be-resent"},
 		{"known suppliers of one product", known, sale{}, sale{supplier: "B", lines: fewer}, "both-known"},
@@ -138,6 +140,7 @@ func TestSuppliersAreToldApartByIdentifiersAndHistory(t *testing.T) {
 func TestOneDecisionSeparatesTwoSuppliers(t *testing.T) {
 	t.Parallel()
 	r := newSalesRig(t)
+	r.sell(sale{supplier: "X", number: "7"})
 	r.sell(sale{})
 	if got := r.sell(sale{supplier: "B"}); got != "held document-held" {
 		t.Fatalf("the first equal invoice is %s", got)
@@ -146,6 +149,55 @@ func TestOneDecisionSeparatesTwoSuppliers(t *testing.T) {
 	r.sell(sale{number: "1002"})
 	if got := r.sell(sale{supplier: "B", number: "1002"}); got != "posted" {
 		t.Errorf("the second is %s", got)
+	}
+}
+
+func TestOneWrongDecisionDoublesNoFurtherInvoice(t *testing.T) {
+	t.Parallel()
+	r := newSalesRig(t)
+	r.sell(sale{})
+	r.sell(sale{supplier: "B"})
+	r.decide(gateway.ProcessAsNew)
+	r.sell(sale{number: "1002"})
+	if got := r.sell(sale{supplier: "B", number: "1002"}); got != "held document-held" {
+		t.Errorf("the next invoice with a corrected party is %s", got)
+	}
+}
+
+func TestCorrectionOfAPurgedInvoiceIsHeld(t *testing.T) {
+	t.Parallel()
+	r := newSalesRig(t)
+	r.sell(sale{})
+	r.exec(`delete from document`)
+	if got := r.sell(sale{number: "1002", function: "5", header: "RFF+IV:1001'"}); got != "held document-held" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestCorrectionInABatchReplacesTheStoredOriginal(t *testing.T) {
+	t.Parallel()
+	r := newSalesRig(t)
+	r.sell(sale{})
+	r.sell(sale{}, sale{number: "1002", function: "5", lines: "9520001000010:EN=9"})
+	if r.decide(gateway.Replace); r.liveDocuments() != "1002=108" {
+		t.Errorf("%q is live", r.liveDocuments())
+	}
+}
+
+func TestOrderThatCitesItsOriginalAsAnOrderIsHeld(t *testing.T) {
+	t.Parallel()
+	order := func(ref, body string) string {
+		text := "UNH+1+ORDERS:D:96A:UN'" + body
+		return fmt.Sprintf("UNB+UNOC:3+%s+9520002000019:14+261129:110%s+%[2]s'%sUNT+%d+1'UNZ+1+%[2]s'", hubA, ref, text, strings.Count(text, "'")+1)
+	}
+	original := order("1", "BGM+220+PO-1+9'DTM+137:20261120:102'NAD+BY+B1::92'LIN+1++A:SA'QTY+21:5'UNS+S'")
+	correction := order("2", "BGM+220+PO-2+5'DTM+137:20261120:102'RFF+ON:PO-1'NAD+BY+B1::92'LIN+1++B:SA'QTY+21:6'UNS+S'")
+	for _, payloads := range [][2]string{{original, correction}, {correction, original}} {
+		r := newLedger(t)
+		r.keyOutcome("acme", payloads[0])
+		if got := r.keyOutcome("acme", payloads[1]); got != "held document-held" {
+			t.Errorf("after %s, the other is %s", payloads[0], got)
+		}
 	}
 }
 
@@ -185,6 +237,7 @@ func TestCorrectionIsNotPostedBesideItsOriginal(t *testing.T) {
 		"named below a party":           {sale{}, sale{number: "1002", function: "5", supplier: "VA::92'RFF+IV:1001", lines: otherGoods}, true},
 		"same order and item":           {sale{header: "RFF+ON:71'"}, correction("RFF+ON:71'", fewer), true},
 		"same item without an order":    {sale{}, correction("", fewer), true},
+		"same order, corrected item":    {sale{header: "RFF+ON:71'"}, correction("RFF+ON:71'", "9520001000027:EN=10"), true},
 		"same item, another order":      {sale{header: "RFF+ON:71'"}, correction("RFF+ON:72'", fewer), false},
 		"same order, other goods":       {sale{header: "RFF+ON:71'"}, correction("RFF+ON:71'", otherGoods), false},
 		"second invoice for one order":  {sale{header: "RFF+ON:71'"}, sale{number: "1002", header: "RFF+ON:71'RFF+IV:1001'", lines: fewer}, false},

@@ -95,6 +95,8 @@ func (w *world) order(stamp, other string) modelOrder {
 	}
 	if o.farApart = at(a[0]).Sub(at(b[0])).Abs() > 13*time.Hour; o.farApart && w.unordered {
 		o.counter = 0
+	} else if w.unordered {
+		o.counter = min(o.counter, 0)
 	}
 	if w.controlReference == "unreliable" || w.controlReference == "unique_per_day" && a[0][:8] != b[0][:8] {
 		o.counter = max(o.counter, 0)
@@ -127,6 +129,9 @@ func (w *world) precedesEnd(g *modelGuard, says, stamp string) bool {
 		return false
 	}
 	o := w.order(stamp, end)
+	if w.unordered {
+		o.counter = 0
+	}
 	return !o.saysNewer() && (o.position < 0 || o.counter < 0 || o.clock < 0 && o.farApart)
 }
 
@@ -181,10 +186,8 @@ func (w *world) post(r *wanted, i int) {
 	if old.stands() {
 		last = old
 	}
-	w.unordered = false // a repeat is first judged without the history
-	late := w.precedesEnd(g, d.says(), stamp)
 	w.unordered = !holds && w.hasUnorderedReferences(r)
-	late = late || w.precedesEnd(g, d.says(), stamp) || d.function == "7"
+	late := w.precedesEnd(g, d.says(), stamp) || d.function == "7"
 	if row.cancels {
 		late = !old.stands()
 	}

@@ -31,7 +31,7 @@ func (p *pair) withCorrection(r Result) Result {
 	correction, original := p.l, p.e
 	switch {
 	case p.mayCorrect():
-	case p.e.Corrects() && p.l.CompareIssued(p.e.issued) <= 0 && p.reversed().mayCorrect():
+	case p.l.CompareIssued(p.e.issued) <= 0 && p.reversed().mayCorrect():
 		correction, original = p.e, p.l
 	default:
 		return r
@@ -66,6 +66,8 @@ func (p *pair) mayCorrect() bool {
 		return true
 	case !p.near() || p.orders() == differ:
 		return false
+	case p.orders() == agree && p.compareLines((*line).pieces).all:
+		return true // the items themselves may have been corrected
 	}
 	sameBusiness := p.orders() == agree || p.sameDelivery() || p.totals() == agree
 	mayFollowMissingVersion := len(l.Citations()) > 0
@@ -79,7 +81,8 @@ const maxMentions = 200
 // text do not count, because they are more often quantities or dates.
 func mentionsOf(d *documents.Document) (found []string) {
 	const minWord = 4
-	seen := map[string]bool{}
+	isOrder := msgtype.ClassOf(d.Class).FromBuyer()
+	seen := map[string]bool{d.Number: true}
 	add := func(number string) {
 		if number != "" && len(number) <= maxNumber && len(found) < maxMentions && !seen[number] {
 			seen[number] = true
@@ -95,13 +98,16 @@ func mentionsOf(d *documents.Document) (found []string) {
 	}
 	read := func(references []documents.Reference, texts []documents.Text) {
 		for _, r := range references {
-			if r.Role != "order" {
+			if r.Role != "order" || isOrder {
 				add(r.Number)
 			}
 		}
 		for _, t := range texts {
 			addWords(t.Text)
 		}
+	}
+	if isOrder {
+		add(d.OrderReference)
 	}
 	read(d.Detail.References, d.Detail.Texts)
 	for _, u := range d.Detail.Unmapped {
@@ -118,16 +124,29 @@ func mentionsOf(d *documents.Document) (found []string) {
 	return set(found)
 }
 
-// Mentions returns the normalised numbers under which the original of a whole correction may be stored, besides its Lookups.
+// citationOnLines returns the first number that a line of d names as a document of its own class, or "".
+func citationOnLines(d *documents.Document) string {
+	roles := msgtype.ClassOf(d.Class).Cites
+	for i := range d.Lines {
+		if d.Lines[i].Detail == nil || len(roles) == 0 {
+			continue
+		}
+		for _, r := range d.Lines[i].Detail.References {
+			if r.Role == roles[0] && len(r.Number) <= maxNumber {
+				return r.Number
+			}
+		}
+	}
+	return ""
+}
+
+// Mentions returns the sorted, normalised numbers under which the original of a correction may be stored, besides its Lookups. The
+// summary of a stored document lacks those of its lines. The caller must not change them.
 func (f *Facts) Mentions() []string {
-	var list []string
-	if f.Whole() {
-		list = f.body.mentions
-	}
 	if len(f.Follows) == 0 {
-		return list
+		return f.mentions
 	}
-	list = slices.Clone(list)
+	list := slices.Clone(f.mentions)
 	for _, number := range f.Follows {
 		list = append(list, docnumber.IndexForms(number)...)
 	}

@@ -42,7 +42,7 @@ func (f *Facts) fields(c *codec) {
 	content, undated := string(f.Content[:]), string(f.Undated[:])
 	c.texts(&content, &undated, &f.Class, &f.TypeCode, &f.Number, &f.Date, (*string)(&f.Format), &f.Sender, &f.Sent, &f.Cut,
 		&f.messageType, &f.currency, &f.due, &f.gross, &f.net, &f.order, &f.deliveries, &f.period, &f.release, &f.shipTo,
-		&f.address, &f.issued, &f.OrderReference, &f.IssuerKey)
+		&f.address, &f.issued, &f.OrderReference, &f.IssuerKey, &f.citedOnLine)
 	if c.reading {
 		f.Test, f.byContent, f.Revision = test == 1, byContent == 1, documents.Revision(revision)
 		f.stage = msgtype.Stage(stage)
@@ -57,6 +57,7 @@ func (f *Facts) fields(c *codec) {
 	list(c, &f.Shipment, c.key)
 	list(c, &f.tracked, c.key)
 	list(c, &f.notes, func(s *string) { c.texts(s) })
+	list(c, &f.mentions, func(s *string) { c.texts(s) })
 	list(c, &f.accounts, func(s *string) { c.texts(s) })
 	list(c, &f.cites, func(x *citation) { c.texts(&x.number, &x.date) })
 }

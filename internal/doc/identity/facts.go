@@ -54,6 +54,8 @@ type Facts struct {
 	byContent                 bool          // see documents.Document.KeyedByContent
 	accounts                  []string      // for payment; sorted and distinct
 	cites                     []citation
+	citedOnLine               string         // the first original that a line of a correction names
+	mentions                  []string       // of a correction; see mentionsOf
 	notes                     []string       // some delivery notes of a despatch advice; see ShipmentLookups
 	shipTo                    string         // the ID of a despatch advice's place of delivery
 	tracked                   []shipment.Key // see shipment.Shipment.Tracked
@@ -83,8 +85,7 @@ type body struct {
 	lines                 []line
 	counted               []line // the lines of an invoice that count towards its totals
 	statement             statement
-	paymentText           string   // see paymentTextOf
-	mentions              []string // of a correction; see mentionsOf
+	paymentText           string // see paymentTextOf
 
 	shipment *shipment.Shipment // nil unless the document is a despatch advice
 	addition bool               // its function says that it adds to an earlier message
@@ -140,6 +141,9 @@ func Summarise(d *documents.Document) *Facts {
 		}
 	}
 	f.deliveries = strings.Join(set(deliveries), " ")
+	if f.IsCorrection() {
+		f.mentions, f.citedOnLine = mentionsOf(d), citationOnLines(d)
+	}
 	return f
 }
 
@@ -164,9 +168,6 @@ func Of(d *documents.Document) *Facts {
 		b.addition = d.Function == "2" // UNTDID 1225
 	}
 	b.counted = countedOf(b.lines)
-	if f.IsCorrection() {
-		b.mentions = mentionsOf(d)
-	}
 	if msgtype.ClassOf(d.Class).FromBuyer() {
 		b.buyer = partyOf(d, "supplier")
 	}

@@ -17,7 +17,7 @@ type History struct {
 	Concurrent    bool // the later supplier has several, and the earlier one has still sent since the first of them
 	HeldBefore    bool // a version of the later document was held for the earlier one, and has not been released
 	SideBySide    bool // the two suppliers have live documents with an equal number
-	EqualBefore   bool // those do not differ in their totals either
+	EqualBefore   bool // an operator has posted two of those, although their dates and totals were equal
 }
 
 // ManySuppliers is the count from which suppliers cannot be one supplier before and after a correction.
@@ -59,8 +59,7 @@ func (h History) With(earlier, later *Facts, ofEarlier, ofLater []*Facts) Histor
 	for _, a := range ofEarlier {
 		for _, b := range ofLater {
 			if a.Numbered() && a.Number == b.Number && onlySuppliersDiffer(a, b) {
-				h.SideBySide = true
-				h.EqualBefore = h.EqualBefore || a.Class == later.Class && (&pair{e: a, l: b}).totals() != differ
+				h.addSharedNumber(a, b)
 			}
 		}
 	}
@@ -68,6 +67,22 @@ func (h History) With(earlier, later *Facts, ofEarlier, ofLater []*Facts) Histor
 	bothUseAccount := slices.ContainsFunc(ofEarlier, sameAccount) && slices.ContainsFunc(ofLater, sameAccount)
 	h.SharedAccount = h.SharedAccount || bothUseAccount && (h.Concurrent || h.SideBySide)
 	return h
+}
+
+// addSharedNumber notes two live documents with one number. Equal totals count only if no release would have posted both without
+// an operator, because they may be one document that was posted twice.
+func (h *History) addSharedNumber(a, b *Facts) {
+	p := pair{e: a, l: b}
+	if p.totals() != agree {
+		h.SideBySide = true
+	} else if a.Date == b.Date && p.headerOrders() != differ && clearlyDiffer(a, b) {
+		h.SideBySide, h.EqualBefore = true, true
+	}
+}
+
+func clearlyDiffer(a, b *Facts) bool {
+	r := issuersOf(a, b)
+	return r.relation <= likelyOther && !r.shared
 }
 
 func (f *Facts) ofSameSupplier(list []*Facts) []*Facts {
@@ -96,17 +111,13 @@ func (f *Facts) MayHaveOtherIssuer(other *Facts) bool {
 
 // CountSuppliers returns how many suppliers of the documents clearly differ from each other, up to ManySuppliers.
 func CountSuppliers(list []*Facts) int {
-	differ := func(a, b *Facts) bool {
-		r := issuersOf(a, b)
-		return r.relation <= likelyOther && !r.shared
-	}
 	// Suppliers that are identified in different ways cannot be compared, so each way forms a set of its own.
 	var sets [][]*Facts
 	most := 0
 	for _, f := range list {
 		compared := false
 		for i, set := range sets {
-			if !slices.ContainsFunc(set, func(known *Facts) bool { return !differ(known, f) }) {
+			if !slices.ContainsFunc(set, func(known *Facts) bool { return !clearlyDiffer(known, f) }) {
 				sets[i] = append(set, f)
 			}
 			compared = compared || issuersOf(set[0], f).relation != unknownParty

@@ -41,7 +41,7 @@ func (f *Facts) Cited() string {
 			return docnumber.IndexForms(c.number)[0]
 		}
 	}
-	return ""
+	return reference(f.citedOnLine)
 }
 
 // link is the relation between the numbers of two documents.

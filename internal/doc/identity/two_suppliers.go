@@ -46,7 +46,7 @@ var supplierReasons = []SupplierReason{
 	{
 		Name: "shared-numbers-before", Two: true, applies: (*pair).sharedNumbersBefore,
 		When: "The two suppliers already have live documents with an equal number, for example after an operator's decision. " +
-			"If the new document could be a version of the other, those have equal totals too.",
+			"If the new document looks like the other, those were equal too, and there are at least three suppliers.",
 	},
 	{
 		Name: "partner-of-one-supplier", applies: func(p *pair) bool { return p.scope != OtherPartner && p.history.Suppliers < 2 },
@@ -63,8 +63,8 @@ var supplierReasons = []SupplierReason{
 	},
 	{
 		Name: "same-particulars", applies: (*pair).repeatsParticulars,
-		When: "They have equal amounts for the supplier's own articles or for several lines. Or they have the same date and total in " +
-			"two formats, and the suppliers cannot be compared. Or they are too large to compare.",
+		When: "They have equal amounts for the supplier's own articles or for several lines. Or they have the same date and total, and " +
+			"come from a partner of two suppliers, or in two formats whose suppliers cannot be compared. Or they are too large to compare.",
 	},
 	{
 		Name: "other-orders", Two: true, applies: func(p *pair) bool { return p.orders() == differ },
@@ -130,13 +130,14 @@ func (f *Facts) ownAccounts() []string {
 
 // sharedNumbersBefore needs more for a lookalike, because a hub may have attributed a document to the wrong one of its suppliers.
 func (p *pair) sharedNumbersBefore() bool {
-	if p.history.EqualBefore || !p.history.SideBySide {
-		return p.history.EqualBefore
+	switch {
+	case p.claimsOriginal():
+		return p.history.SideBySide && p.items() == differ
+	case p.history.EqualBefore && p.amongManySuppliers():
+		return true
 	}
-	if p.claimsOriginal() {
-		return p.items() == differ
-	}
-	return p.orders() == differ || !p.mayBeResent()
+	separateOrders := p.orders() == differ && p.days > 0
+	return p.history.SideBySide && (separateOrders || !p.mayBeResent() && !p.repeatsParticulars())
 }
 
 // incomparable reports whether the suppliers state no name or identifier that could differ.
@@ -176,10 +177,11 @@ func (p *pair) mayBeVersion() bool {
 }
 
 func (p *pair) repeatsParticulars() bool {
+	mayBeRenamed := !p.amongManySuppliers() && p.items() != differ
 	switch {
 	case p.otherOrderAndTotal():
 		return false
-	case p.awaitsLines(), p.mayBeConverted() && p.sameDayAndAmounts():
+	case p.awaitsLines(), p.sameDayAndAmounts() && (p.mayBeConverted() || mayBeRenamed):
 		return true
 	}
 	severalEqualLines := p.l.LineCount > 1 && p.lines() == agree

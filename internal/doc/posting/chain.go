@@ -6,7 +6,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // This file has the conditions for corrections that have a number of their own. Each cites its predecessor, and they may arrive
@@ -19,7 +18,7 @@ func (s *situation) narrowOriginals() {
 	if slices.ContainsFunc(s.related, byNumber) {
 		s.related = slices.DeleteFunc(s.related, func(c Candidate) bool { return c.Result.ByLikeness })
 	}
-	if own := first(s.related, s.hasOwnNumber); own != nil {
+	if own := first(s.related, s.hasSameNumber); own != nil {
 		lineage := own.Lineage
 		s.related = slices.DeleteFunc(s.related, func(c Candidate) bool {
 			return c.Result.Cites && c.Lineage != lineage && !c.Result.SharesGoods
@@ -39,8 +38,8 @@ func (s *situation) adoptSiblings() {
 	}
 }
 
-// hasOwnNumber reports whether c may be an earlier version under the number of the message.
-func (s *situation) hasOwnNumber(c Candidate) bool {
+// hasSameNumber reports whether c may be an earlier version under the number of the message.
+func (s *situation) hasSameNumber(c Candidate) bool {
 	return c.Facts.Number == s.Facts.Number && c.oneSupplier() && !c.Result.ByLikeness && c.Result.Near
 }
 
@@ -50,7 +49,8 @@ func (s *situation) mayBeUnnamedVersion(c Candidate) bool {
 	if o := s.Operator; o != nil && o.Held != nil {
 		return o.Held.Shown == c.ID || o.shows(c)
 	}
-	return s.Facts.IsCorrection() && s.staysLive(c) || c.Orphan && c.inForce()
+	correctedInvoice := c.Facts.IsCorrection() && !c.Facts.Corrects() // it never ends its original
+	return s.Facts.IsCorrection() && s.staysLive(c) || (c.Orphan || correctedInvoice) && c.inForce()
 }
 
 // successor returns a correction that arrived before the message, and cites it as its original.
@@ -64,10 +64,12 @@ func (s *situation) successor() *Candidate {
 // live, except the one that the message itself corrects.
 func (s *situation) outdatedOnArrival() bool {
 	next := s.successor()
-	if next == nil || !next.Result.Outdated || s.cancels() || slices.ContainsFunc(s.related, s.hasOwnNumber) {
+	if next == nil || !next.Result.Outdated || s.cancels() || slices.ContainsFunc(s.related, s.hasSameNumber) {
 		return false
 	}
-	mayBeReissue := next.Facts.Revision == model.RevisionCancel && !s.revises() && !s.sentBefore(next.Stamp)
+	_, chainIsLive := next.Lineage.Standing()
+	issuedLater := s.Facts.CompareIssued(next.Facts.Issued()) > 0
+	mayBeReissue := !s.revises() && (issuedLater || !chainIsLive && !s.sentBefore(next.Stamp))
 	staysBeside := func(c Candidate) bool {
 		corrected := s.kind == matchLineage && c.Lineage == s.lineage && s.booked() == ""
 		return c.Live() && c.Lineage != next.Lineage && !corrected

@@ -28,7 +28,8 @@ type Evidence struct {
 	Separate   *lineage.Lineage // takes the place of Own if that lists only different documents
 	Candidates []Candidate      // oldest first
 	Imported   Import
-	PostKnown  bool // the partner has known_document: note for the message's class
+	Cited      *lineage.Lineage // lists a document that the message cites as its original, if that has been purged
+	PostKnown  bool             // the partner has known_document: note for the message's class
 
 	HeldCopies []HeldCopy // whatever became of them
 

@@ -140,6 +140,8 @@ func (s *situation) bestMatch() match {
 		return s.related[0].as(matchSuspect)
 	case len(s.own.Documents) > 0: // they have been purged, so nothing can show that the message is another document
 		return match{kind: matchSuspect, lineage: s.own}
+	case s.Cited != nil:
+		return match{kind: matchSuspect, lineage: s.Cited}
 	case s.Operator == nil && slices.ContainsFunc(s.HeldCopies, func(c HeldCopy) bool { return c.OriginalPurged }):
 		return match{kind: matchSuspect, lineage: s.own}
 	case s.Imported != NotImported:

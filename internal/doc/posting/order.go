@@ -91,6 +91,11 @@ func (m *Message) envelopeOrder(stamp string) (o order) {
 // not enough if a wrong clock could explain it.
 func (m *Message) sentBefore(stamp string) bool {
 	o := m.envelopeOrder(stamp)
+	if m.Counting == Unordered {
+		o.counter = 0
+	} else if higher, _ := compareReferences(parseStamp(m.Stamp).reference, parseStamp(stamp).reference); higher > 0 {
+		return false
+	}
 	return !o.saysNewer() && (o.position < 0 || o.counter < 0 || o.clock < 0 && !o.closeInTime)
 }
 
@@ -143,8 +148,8 @@ func (o *order) followOriginal(cancels bool) {
 // followsByCitation reports whether the message cites the one version that has the number of c, and so is later whatever its
 // envelope says. A cancelled original may have been reissued under its number.
 func (s *situation) followsByCitation(c *Candidate) bool {
-	hasOwnNumber := c.Facts.Corrects() && len(c.Facts.Citations()) > 0
-	return slices.Contains(s.Facts.Citations(), c.Facts.Number) && (hasOwnNumber || c.isFirstOriginal() && !s.cancels())
+	renumbered := c.Facts.Corrects() && len(c.Facts.Citations()) > 0
+	return slices.Contains(s.Facts.Citations(), c.Facts.Number) && (renumbered || c.isFirstOriginal() && !s.cancels())
 }
 
 // lastVersion returns the document of the matched lineage that the message would follow, or nil if that is no candidate.

@@ -60,16 +60,18 @@ func CountingOf(stamps []string) Counting {
 }
 
 // counterOrder compares two control references as far as they count. lower is set instead if the message has the lower
-// number, and the history cannot tell whether that matters. Even unordered references may count within a range, so neighbours
-// still correct a wrong clock.
+// number, and the history cannot tell whether that matters. Even unordered references may count within a range, so a lower
+// neighbour still casts doubt on the clock.
 func (m *Message) counterOrder(own, other stamp) (order int, lower bool) {
 	order, neighbours := compareReferences(own.reference, other.reference)
 	restarts := m.References == CountNever || m.References == CountDaily && own.day() != other.day()
 	switch {
 	case restarts && order < 0:
 		return 0, false
-	case m.Counting == CountsUp, neighbours && (m.Counting == CountingUnknown || own.closeTo(other)):
+	case m.Counting == CountsUp, neighbours && m.Counting == CountingUnknown:
 		return order, false
+	case neighbours && own.closeTo(other):
+		return min(order, 0), false
 	}
 	return 0, order < 0 && m.Counting == CountingUnknown
 }

@@ -164,7 +164,7 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "original-not-comparable", Action: Hold,
-		When:    "Its key lists a document that cannot be compared, or it was held before for a document that has been purged.",
+		When:    "Its key or that of a number that it corrects lists a document that cannot be compared, or it was held before for a document that has been purged.",
 		applies: func(s *situation) bool { return s.suspect() && s.with == nil },
 		detail:  (*situation).holdUncompared,
 	},

@@ -64,11 +64,32 @@ var releaseRules = []Rule{
 	},
 	{
 		Name: "release-replacing-twin", Action: Refuse,
-		When:    "The choice is `replace`, and it only resembles a document with another number.",
-		applies: func(s *situation) bool { return s.unmatched() && s.Operator.Replace && s.Twin != nil },
+		When: "The choice is `replace`, and it only resembles a document with another number, or one that is not stored.",
+		applies: func(s *situation) bool {
+			shown := s.Operator.Held.Shown
+			originalMissing := s.Facts.IsCorrection() && shown != uuid.Nil && s.candidate(shown) == nil
+			return s.unmatched() && s.Operator.Replace && (s.Twin != nil || originalMissing)
+		},
 		detail: func(s *situation, d *Decision) {
 			d.Refusal = fmt.Sprintf("document %s has a number of its own, so it replaces nothing: "+
 				"use process_as_new or keep_original", s.Facts.Number)
+		},
+	},
+	{
+		Name: "release-undoing-correction", Action: Refuse,
+		When: "The choice is `replace`, and it is an original that seems older than the live correction that it would end. The " +
+			"operator has not named that correction.",
+		applies: func(s *situation) bool {
+			c := s.with
+			if !s.replacesShown || s.Operator.Held.Named || s.revises() || c == nil || !c.Live() || !c.Facts.Corrects() {
+				return false
+			}
+			o := s.orderWith(c)
+			return o.seemsOlder() && o.datedEarlier()
+		},
+		detail: func(s *situation, d *Decision) {
+			d.Refusal = fmt.Sprintf("document %s is dated before correction %s, which it would replace: use keep_original, or name "+
+				"document %s as the original if the correction is out of date", s.Facts.Number, s.with.Facts.Number, s.with.ID)
 		},
 	},
 	{

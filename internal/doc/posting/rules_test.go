@@ -219,6 +219,8 @@ var ruleCases = []struct {
 		result{posting.Supersede, 2, []int{5}, ""}},
 	{"release-replacing-twin", []step{original, twin, asReplacement},
 		result{posting.Refuse, 0, []int{1}, ""}},
+	{"release-undoing-correction", []step{replace, send(invoice{stamp: late}), asReplacement},
+		result{posting.Refuse, 1, []int{1}, ""}},
 	{"release-unmatched", []step{newAccount, asNew},
 		result{posting.Post, 0, []int{2}, ""}},
 	{"release-replacing-other-partner", []step{fromHub, changedBesidePurgedKey, asReplacement},

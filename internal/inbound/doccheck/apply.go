@@ -216,7 +216,7 @@ func (ck *Check) Complete(r *Interchange, row *documents.Row) ([]*edi.Error, err
 	} else if r.keyedAsGeneric(p.i, p.class()) || row.Document.KeyedByContent() || id.unmapped != 0 {
 		row.Lineage = id.key
 	}
-	if id.moreNumbers {
+	if id.moreNumbers || p.revises() || documents.IsCorrectedInvoice(row.Document.TypeCode) {
 		row.Cited = identity.Summarise(row.Document).Cited()
 	}
 	return ck.payableFindings(p, ck.void), nil

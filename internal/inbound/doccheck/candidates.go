@@ -115,6 +115,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 			return nil
 		}
 		keys[x.besideImport()] = true
+		for _, cited := range x.citedKeys() {
+			keys[cited] = true
+		}
 		if former, differs := x.profile.FormerKey(); differs {
 			keys[dedup.GuardRef{Partner: x.Owner.ID, Key: former}] = true
 		}

@@ -269,6 +269,9 @@ func (c *keyClaims) lock(x *message, group *numberGroup) (shared bool) {
 			c.locks = append(c.locks, lock)
 		}
 	}
+	for _, number := range x.facts.Mentions() { // or a correction would miss an original that arrives at the same time
+		c.locks = append(c.locks, dedup.NumberLock{Partner: scope, Hash: numberHash(x.facts, number)})
+	}
 	holdsTwins := x.fingerprint != 0 && x.action(checks.PossibleDuplicate) == checks.Hold
 	if holdsTwins || x.mayBeRenumbered() { // or concurrent twins would miss each other
 		c.locks = append(c.locks, dedup.NumberLock{Partner: scope, Hash: uint64(x.storedFingerprint())})

@@ -128,13 +128,18 @@ func numberHashes(f *identity.Facts) []uint64 {
 	}
 	hashes := make([]uint64, len(numbers))
 	for i, number := range numbers {
-		h := fnv.New64a()
-		b := strconv.AppendBool(append(make([]byte, 0, 64), msgtype.ClassOf(f.Class).KeyClass()...), f.Test)
-		_, _ = h.Write(append(b, number...)) // a hash never fails
-		hashes[i] = h.Sum64()
+		hashes[i] = numberHash(f, number)
 	}
 	for _, key := range slices.Concat(f.SplitNotes(), f.Shipment) {
 		hashes = append(hashes, uint64(key))
 	}
 	return hashes
+}
+
+// numberHash returns the hash of a normalised number in the class of f.
+func numberHash(f *identity.Facts, number string) uint64 {
+	h := fnv.New64a()
+	b := strconv.AppendBool(append(make([]byte, 0, 64), msgtype.ClassOf(f.Class).KeyClass()...), f.Test)
+	_, _ = h.Write(append(b, number...)) // a hash never fails
+	return h.Sum64()
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // This file gathers what a partner has sent before: its suppliers, the documents of each, and its control references. Each
-// lookup is bounded. One that misses something can only cause a hold.
+// lookup is bounded.
 
 const (
 	sampledIssuers      = 12   // of a partner
@@ -62,11 +62,12 @@ func (m *matcher) partnerHistory(ctx context.Context, tx *pgtx.Tx, x *message) (
 	}
 	var posted []*identity.Facts
 	for _, c := range m.candidatesOf(x) {
-		if (!c.foreign || c.Partner == x.Owner.ID) && len(posted) < sampledIssuers {
+		if !c.foreign && (c.WasLive || c.Uncommitted) && len(posted) < sampledIssuers {
 			posted = append(posted, c.Facts)
 		}
 	}
-	if !slices.ContainsFunc(posted, x.facts.MayHaveOtherIssuer) && len(posted) < sampledIssuers {
+	otherIssuer := func(c *candidate) bool { return !c.foreign && x.facts.MayHaveOtherIssuer(c.Facts) }
+	if !slices.ContainsFunc(m.candidatesOf(x), otherIssuer) {
 		return h, nil
 	}
 	if err := m.sampleIssuers(ctx, tx, x); err != nil {
@@ -194,6 +195,15 @@ func (m *matcher) withHeld(h identity.History, x *message, c *candidate) identit
 	heldFor := func(id uuid.UUID) bool { return m.history.heldFor[comparedPair{x.ref, id}] }
 	h.HeldBefore = heldFor(c.ID) || c.Lineage != nil && slices.ContainsFunc(c.Lineage.Documents, heldFor)
 	return h
+}
+
+// repeatsVoid reports whether the message has the content of a document in known that is no longer in force.
+func (x *message) repeatsVoid(known *dedup.Guard) bool {
+	if known == nil {
+		return false
+	}
+	i, posted := known.Find(x.content)
+	return posted && !known.InForce(i)
 }
 
 // counting returns what the sender's latest interchanges show about its control references.

@@ -44,8 +44,8 @@ type matcher struct {
 	sharedOrders  map[partnerOrder]bool          // see findSharedOrders
 
 	history  history
-	followed map[postRef][]string        // see queueHeldCitations
-	byIssuer map[issuerRef][]groupedPost // see indexIssuers
+	followed map[postRef][]string          // see queueHeldCitations
+	byIssuer map[issuerValue][]groupedPost // see indexIssuers
 
 	segments map[comparedPair]difference.Difference // of the messages that findUnchanged found changed
 }
@@ -133,6 +133,11 @@ func (m *matcher) evidence(ctx context.Context, tx *pgtx.Tx, x *message) (*posti
 	if e.Interrupted, err = m.interrupted(x, e.Known); err != nil {
 		return nil, err
 	}
+	if x.repeatsVoid(e.Known) {
+		if e.Counting, err = m.counting(ctx, tx, x); err != nil {
+			return nil, err
+		}
+	}
 	if e.ExactRepeat() {
 		return e, nil
 	}
@@ -160,6 +165,7 @@ func (m *matcher) evidence(ctx context.Context, tx *pgtx.Tx, x *message) (*posti
 	e.PartlyCompared = m.partlyCompared(x)
 	e.Separate = m.guardAt(x, x.separateKey())
 	e.Imported = m.wasImported(x)
+	e.Cited = m.purgedOriginal(x)
 	e.PostKnown = x.Owner.Policy.OnKnownDocument[x.class().Name] == msgtype.Note
 	if x.flags()&flagTwin != 0 {
 		t := m.screening.twinOf[x.documentID()]

@@ -3,10 +3,12 @@ package doccheck
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
@@ -25,6 +27,37 @@ func (x *message) lookups() []documents.NumberLookup {
 	}
 	list[0].Partner, list[0].IssuerKey, list[0].Date = x.Owner.ID, x.facts.IssuerKey, x.facts.Date
 	return list
+}
+
+// citedKeys returns the stored keys that the originals of a correction would have, if they are of its year or the one before.
+func (x *message) citedKeys() (keys []dedup.GuardRef) {
+	const commercialInvoice = "380"
+	original := x.profile
+	if documents.IsCorrectedInvoice(original.TypeCode) {
+		original.TypeCode = commercialInvoice
+	}
+	dates := []string{x.profile.IssueDate}
+	if issued, err := time.Parse(time.DateOnly, x.profile.IssueDate); err == nil {
+		dates = append(dates, issued.AddDate(-1, 0, 0).Format(time.DateOnly))
+	}
+	for _, original.Number = range x.facts.Citations() {
+		for _, original.IssueDate = range dates {
+			keys = append(keys, dedup.GuardRef{Partner: x.Owner.ID, Key: original.Key()})
+		}
+	}
+	return keys
+}
+
+// purgedOriginal returns the stored key of a document that the message cites, if the key has outlasted its documents.
+func (m *matcher) purgedOriginal(x *message) *dedup.Guard {
+	for _, ref := range x.citedKeys() {
+		gd := m.guards[ref]
+		listed := func(c *candidate) bool { return c.Lineage == gd }
+		if gd != nil && len(gd.Documents) > 0 && !slices.ContainsFunc(m.candidatesOf(x), listed) {
+			return gd
+		}
+	}
+	return nil
 }
 
 // lacksOriginal reports whether the message is a correction that no number links to a document of its supplier.
@@ -60,21 +93,18 @@ func (m *matcher) findPossibleOriginals(ctx context.Context, tx *pgtx.Tx, add fu
 	}
 	for _, x := range orphans {
 		m.markFollowed(x)
-		whole, err := m.wholeFacts(x.post, x.facts)
-		if err != nil {
-			return err
-		}
+		f := x.facts
 		consider := func(d *documents.Candidate) {
-			if d.Live && d.Class == whole.Class {
+			if d.Live && d.Class == f.Class {
 				add(x.group, d)
 			}
 		}
-		documents.QueueCandidates(tx.Batch, whole.Mentions(), func(_ int, d *documents.Candidate) { consider(d) })
-		if whole.OrderReference != "" {
-			documents.QueueOfOrder(tx.Batch, x.Owner.ID, whole.Class, whole.OrderReference, documentsPerIssuer, consider)
+		documents.QueueCandidates(tx.Batch, f.Mentions(), func(_ int, d *documents.Candidate) { consider(d) })
+		if f.OrderReference != "" {
+			documents.QueueOfOrder(tx.Batch, x.Owner.ID, f.Class, f.OrderReference, documentsPerIssuer, consider)
 		}
-		for _, d := range m.history.latest[issuerRef{x.Owner.ID, whole.IssuerKey}] {
-			if !whole.CitesOtherOrder(d.OrderReference) {
+		for _, d := range m.history.latest[issuerRef{x.Owner.ID, f.IssuerKey}] {
+			if !f.CitesOtherOrder(d.OrderReference) {
 				consider(d)
 			}
 		}
@@ -118,21 +148,30 @@ func (m *matcher) arrivingOriginals(x *message) (list []posting.Candidate, err e
 	if x.facts, err = m.wholeFacts(x.post, x.facts); err != nil {
 		return nil, err
 	}
-	for _, other := range m.byIssuer[issuerRef{x.Owner.ID, x.facts.IssuerKey}] {
+	issuer := issuerRef{x.Owner.ID, x.facts.IssuerKey}
+	var others []groupedPost
+	for _, value := range slices.Concat(x.facts.Mentions(), []string{orderValue(x.facts), anyValue}) {
+		found := m.byIssuer[issuerValue{issuer, value}]
+		others = append(others, found[:min(len(found), documentsPerIssuer)]...)
+	}
+	for i, other := range others {
 		p := m.post(other.postRef)
 		f, err := p.summary()
 		if err != nil {
 			return nil, err
 		}
-		mayBeMeant := x.facts.MentionsNumber(f.Number) || len(list) < documentsPerIssuer && !x.facts.CitesOtherOrder(f.OrderReference)
-		if other.group == x.group || !mayBeMeant {
+		isStored := func(c *candidate) bool { return c.Facts.Number == f.Number && c.Facts.IssuerKey == f.IssuerKey }
+		unrelated := x.facts.CitesOtherOrder(f.OrderReference) && !x.facts.MentionsNumber(f.Number)
+		if other.group == x.group || unrelated || slices.Contains(others[:i], other) || slices.ContainsFunc(m.candidatesOf(x), isStored) {
 			continue
 		}
 		if f, err = m.wholeFacts(p, f); err != nil {
 			return nil, err
 		}
+		result := identity.Compare(f, x.facts, identity.OwnPartner)
+		result.Verdict = min(result.Verdict, identity.Suspect) // it is not known to be posted, so it cannot be ended
 		d := &posting.Document{Partner: x.Owner.ID, ID: p.documentID(), Facts: f, Stamp: p.stamp(), WasLive: true, Uncommitted: true}
-		list = append(list, posting.Candidate{Document: d, Result: identity.Compare(f, x.facts, identity.OwnPartner)})
+		list = append(list, posting.Candidate{Document: d, Result: result})
 	}
 	return list, nil
 }
@@ -142,12 +181,22 @@ type groupedPost struct {
 	group int
 }
 
+// issuerValue selects an issuer's messages by a normalised number, by an orderValue or by anyValue.
+type issuerValue struct {
+	issuerRef
+	value string
+}
+
+const anyValue = "*"
+
+func orderValue(f *identity.Facts) string { return "order " + f.OrderReference }
+
 // indexIssuers sets m.byIssuer to the messages of the check that are not corrections, unless that has been done.
 func (m *matcher) indexIssuers() error {
 	if m.byIssuer != nil {
 		return nil
 	}
-	m.byIssuer = map[issuerRef][]groupedPost{}
+	m.byIssuer = map[issuerValue][]groupedPost{}
 	for group := range m.groups {
 		for _, ref := range m.messages(group) {
 			p := m.post(ref)
@@ -155,8 +204,12 @@ func (m *matcher) indexIssuers() error {
 			if err != nil {
 				return err
 			}
-			if issuer := (issuerRef{p.Owner.ID, f.IssuerKey}); !f.IsCorrection() {
-				m.byIssuer[issuer] = append(m.byIssuer[issuer], groupedPost{ref, group})
+			if f.IsCorrection() {
+				continue
+			}
+			for _, value := range append(f.Numbers(), orderValue(f), anyValue) {
+				key := issuerValue{issuerRef{p.Owner.ID, f.IssuerKey}, value}
+				m.byIssuer[key] = append(m.byIssuer[key], groupedPost{ref, group})
 			}
 		}
 	}

@@ -46,24 +46,6 @@ func (l *Lineages) Evidence(m posting.Message, key [32]byte, candidates []postin
 	return e
 }
 
-// History returns what the posted documents of an organisation show about the suppliers of one of them and of a message.
-func History(posted []posting.Document, earlier *posting.Document, m *posting.Message) identity.History {
-	var own, ofEarlier, ofLater []*identity.Facts
-	for i := range posted {
-		d := &posted[i]
-		if d.Partner == m.Partner {
-			own = append(own, d.Facts)
-		}
-		if d.Live() && d.Partner == earlier.Partner && d.Facts.IssuerKey == earlier.Facts.IssuerKey {
-			ofEarlier = append(ofEarlier, d.Facts)
-		}
-		if d.Live() && d.Partner == m.Partner && d.Facts.IssuerKey == m.Facts.IssuerKey {
-			ofLater = append(ofLater, d.Facts)
-		}
-	}
-	return identity.PartnerHistory(m.Facts, own, []*identity.Facts{m.Facts}).With(earlier.Facts, m.Facts, ofEarlier, ofLater)
-}
-
 // Candidate returns d as a candidate. Like the gateway, it omits the lineage of an unrelated partner's document.
 func Candidate(d *posting.Document, scope identity.Scope, result identity.Result) posting.Candidate {
 	if scope == identity.OtherPartner {

@@ -186,8 +186,26 @@ func (l *Ledger) compare(d *posting.Document, m Message) posting.Candidate {
 	}
 	result := l.results[key]
 	if result.Verdict == identity.Suspect && !result.SameSupplier {
-		history := memory.History(l.documents, d, &posting.Message{Partner: m.Partner, Facts: m.Facts})
+		history := historyOf(l.documents, d, &posting.Message{Partner: m.Partner, Facts: m.Facts})
 		result = history.Compare(d.Facts, m.Facts, scope)
 	}
 	return memory.Candidate(d, scope, result)
+}
+
+// historyOf returns what the posted documents of an organisation show about the suppliers of one of them and of a message.
+func historyOf(posted []posting.Document, earlier *posting.Document, m *posting.Message) identity.History {
+	var own, ofEarlier, ofLater []*identity.Facts
+	for i := range posted {
+		d := &posted[i]
+		if d.Partner == m.Partner {
+			own = append(own, d.Facts)
+		}
+		if d.Live() && d.Partner == earlier.Partner && d.Facts.IssuerKey == earlier.Facts.IssuerKey {
+			ofEarlier = append(ofEarlier, d.Facts)
+		}
+		if d.Live() && d.Partner == m.Partner && d.Facts.IssuerKey == m.Facts.IssuerKey {
+			ofLater = append(ofLater, d.Facts)
+		}
+	}
+	return identity.PartnerHistory(m.Facts, own, []*identity.Facts{m.Facts}).With(earlier.Facts, m.Facts, ofEarlier, ofLater)
 }
