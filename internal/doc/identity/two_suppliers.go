@@ -194,7 +194,7 @@ func (p *pair) sameDayAndAmounts() bool {
 
 func (p *pair) mayBeResent() bool {
 	switch {
-	case p.incomparable() && (p.sameDayAndAmounts() || p.sharesArticle()):
+	case p.incomparable() && (p.days == 0 && p.totals() == agree || p.sharesArticle()):
 		return true // a converter may cut or translate the descriptions
 	case p.items() == differ, p.e.Revision == documents.RevisionCancel && p.e.LineCount == 0:
 		return false
