@@ -115,10 +115,10 @@ func TestFingerprintIgnoresAdjustmentsThatAreMarkedAsInformational(t *testing.T)
 		name, adjustment string
 		ignored          bool
 	}{
-		{"an allowance that is billed back", "SAC*A*C310***700*******01~", true},
-		{"a discount for early payment", "SAC*A*I170***700~", true},
+		{"an allowance that is billed back", "SAC*A*I170***700*******01~", true},
+		{"a discount on the terms of payment", "SAC*A*C310***700~", true},
 		{"a tax that the price includes", "SAC*C*H850***700~", true},
-		{"an allowance that only the total omits", "SAC*A*C310***700~", false},
+		{"an allowance that only the total omits", "SAC*A*I170***700~", false},
 	} {
 		if got := fingerprint(c.adjustment) == fingerprint(""); got != c.ignored {
 			t.Errorf("%s: ignored is %t", c.name, got)
