@@ -234,7 +234,7 @@ func (w *world) post(r *wanted, i int) {
 		row.cancelled = row.cancels
 		g.stamp = stamp
 	case holdsKnown, old.amount == d.amount, !w.canReread(old):
-		hadOriginal := slices.ContainsFunc(g.rows, func(d *modelDocument) bool { return !d.cancels })
+		hadOriginal := slices.ContainsFunc(g.rows, func(d *modelDocument) bool { return !d.corrects })
 		if d.class() == "despatch" && newer && cancelled && hadOriginal {
 			g.stamp = stamp
 			break // the sender cancelled the advice in order to correct it

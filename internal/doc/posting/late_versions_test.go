@@ -39,3 +39,13 @@ func TestOriginalThatFollowsItsCancelledCorrectionIsHeld(t *testing.T) {
 		t.Errorf("it is decided by rule %s", got.Rule)
 	}
 }
+
+func TestFirstOriginalOfACancelledAdviceIsHeld(t *testing.T) {
+	t.Parallel()
+	h := newHistory()
+	h.take(announce("LS-1", replacement, 1, 2))
+	h.take(announce("LS-1", cancellation, 1, 2))
+	if got := h.take(announce("LS-1", "", 1)); got.Action != posting.Hold {
+		t.Errorf("it is decided by rule %s", got.Rule)
+	}
+}

@@ -382,9 +382,9 @@ func (s *situation) correctsCancelledAdvice() bool {
 		return c.Live() || c.Result.Verdict == identity.Same || !c.Result.SameSupplier ||
 			c.Facts.Number != s.Facts.Number || c.Facts.Format != s.Facts.Format
 	}
-	cancelledOriginal := s.cancelledByPartner() && slices.ContainsFunc(s.lineage.Documents, func(id uuid.UUID) bool {
-		return !s.lineage.Ends[id].Cancellation
-	})
+	// If only its corrections have arrived, the message may be the first original, in a late envelope.
+	isOriginal := func(c Candidate) bool { return c.Lineage == s.lineage && !c.Facts.Corrects() }
+	cancelledOriginal := s.cancelledByPartner() && slices.ContainsFunc(s.related, isOriginal)
 	return cancelledOriginal && s.orderInLineage().newer() && !slices.ContainsFunc(s.related, inDoubt)
 }
 

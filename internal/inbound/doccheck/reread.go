@@ -52,8 +52,8 @@ func (m *matcher) refresh(ctx context.Context, tx *pgtx.Tx, originals Originals)
 		}
 		n := 0
 		for _, c := range slices.Backward(list) {
-			if c.scope == identity.OtherPartner || c.result.ByLikeness || c.rows > maxComparedLines && x.facts.DaysFrom(c.Facts) > 1 ||
-				c.result.Verdict == identity.Different && !posting.MayBeMisread(c.Facts, x.facts, c.scope) {
+			if c.scope == identity.OtherPartner || c.rows > maxComparedLines && x.facts.DaysFrom(c.Facts) > 1 ||
+				(c.result.Verdict == identity.Different || c.result.ByLikeness) && !posting.MayBeMisread(c.Facts, x.facts, c.scope) {
 				continue
 			}
 			if !c.reread {
