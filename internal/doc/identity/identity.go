@@ -125,7 +125,7 @@ func (p *pair) compare() Result {
 	}
 	p.link, p.supplier = p.numberLink(), p.supplierRelation()
 	r := p.byNumber()
-	if earlier.Class == msgtype.Despatch && later.Class == msgtype.Despatch {
+	if earlier.Class == msgtype.Despatch {
 		r = p.withShipment(r)
 	}
 	r = p.withCorrection(p.withVersion(r))

@@ -99,6 +99,10 @@ func TestFingerprintOfAnInvoice(t *testing.T) {
 	if fingerprint("BGM+380+1+9", "BGM+380+1+16") != 0 || fingerprint("MOA+77:100", "MOA+77:0") != 0 {
 		t.Error("a proposal or a free invoice has a fingerprint, although it requests no payment")
 	}
+	taxAsCharge := fingerprint("MOA+203:100'PRI+AAA:10'", "PRI+AAB:10'ALC+C++++TX'MOA+23:7'", "MOA+77:100", "MOA+77:107")
+	if taxAsCharge != fingerprint("MOA+77:100", "MOA+77:107") {
+		t.Error("a tax that is sent as a charge of the line changes the fingerprint")
+	}
 }
 
 // An 810 states no line amounts. Quantity and price determine one only if no allowance or charge may count.
@@ -117,7 +121,7 @@ func TestFingerprintIgnoresAdjustmentsThatAreMarkedAsInformational(t *testing.T)
 	}{
 		{"an allowance that is billed back", "SAC*A*I170***700*******01~", true},
 		{"a discount on the terms of payment", "SAC*A*C310***700~", true},
-		{"a tax that the price includes", "SAC*C*H850***700~", true},
+		{"a tax with its breakdown", "SAC*C*H850***700~TXI*ST*7~", true},
 		{"an allowance that only the total omits", "SAC*A*I170***700~", false},
 	} {
 		if got := fingerprint(c.adjustment) == fingerprint(""); got != c.ignored {

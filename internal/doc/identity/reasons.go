@@ -85,7 +85,7 @@ func (p *pair) doubts(changes []compare.Change) (list []Reason) {
 	if names := changeNames(changes); names != "" {
 		add(true, "changed", "These values differ: %s.", names)
 	} else {
-		add(e.Format == l.Format && p.link == identical && e.Content != l.Content && !p.completes(), "changed", "The messages differ in other values.")
+		add(e.Format == l.Format && e.Content != l.Content && !p.completes(), "changed", "The messages differ in other values.")
 	}
 	return list
 }

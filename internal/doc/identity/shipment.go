@@ -80,7 +80,7 @@ func (p *pair) withShipment(r Result) Result {
 // AddLoads adds the loads among the sorted keys to a whole despatch advice. They differ from those of its stored lines if
 // an earlier release misread the quantities.
 func (f *Facts) AddLoads(keys []shipment.Key) {
-	if loads := shipment.Loads(keys); len(loads) > 0 && f.Whole() && f.body.shipment != nil {
+	if loads := shipment.Loads(keys); len(loads) > 0 && f.body.shipment != nil {
 		added := slices.DeleteFunc(slices.Clone(loads), func(k shipment.Key) bool {
 			_, known := slices.BinarySearch(f.Shipment, k)
 			return known
@@ -209,7 +209,7 @@ func (p *pair) regenerated() bool { return p.l.Class == msgtype.Despatch && p.e.
 
 func (p *pair) shipmentReasons(keys []shipment.Key) (list []Reason) {
 	announced := p.l.Shipment
-	if p.l.Whole() && p.l.body.shipment != nil { // there, a tracking number counts once
+	if p.l.Whole() { // there, a tracking number counts once
 		announced = p.l.body.shipment.Keys
 	}
 	for _, x := range [...]struct {

@@ -22,7 +22,7 @@ type statement struct {
 }
 
 // purposePaths are the places of X12 element 353, where a confirmation (06) remains as an unmapped value.
-var purposePaths = []string{"BIG.8", "BSN.1", "BEG.1", "BAK.1"}
+var purposePaths = []string{"BIG.8.1", "BSN.1.1", "BEG.1.1", "BAK.1.1"}
 
 // statementOf returns the statement of a document that was just mapped. A stored one may lack values, so it has none.
 func statementOf(d *documents.Document) (s statement) {
@@ -49,7 +49,7 @@ func statementOf(d *documents.Document) (s statement) {
 		return t.Role == "specification"
 	})
 	rest.Detail.Unmapped = slices.DeleteFunc(slices.Clone(d.Detail.Unmapped), func(u documents.Unmapped) bool {
-		confirms := u.Value == "06" && slices.ContainsFunc(purposePaths, func(p string) bool { return u.Path == p || u.Path == p+".1" })
+		confirms := u.Value == "06" && slices.Contains(purposePaths, u.Path)
 		if confirms {
 			declared = append(declared, u.Value)
 		}

@@ -100,16 +100,29 @@ func (s *situation) rank(c Candidate) []int {
 		return 0
 	}
 	return []int{
+		// An operator's replace acts on the lineage in the review: on the document shown if it is live, or else on a live revision.
 		prefer(s.replacesInLineageOf(c)),
 		prefer(s.replacesInLineageOf(c) && s.Operator.Held.Shown == c.ID && c.Live()),
 		prefer(s.replacesInLineageOf(c) && c.Live()),
+
+		// The same document precedes a suspect, and the payload that a drift replaces precedes others.
 		int(c.Result.Verdict),
 		prefer(s.Operator.supersedes(c.ID)),
+
+		// The supplier's live document is the one that the message could double, whichever partner sent it.
 		prefer(c.Live() && c.likelyOneSupplier()),
+
+		// Otherwise the partner's own documents come first, then a former partner's.
 		-int(c.Scope),
+
+		// A link by supplier and number, or by goods that are still announced, counts for more than being live.
 		prefer(c.Result.SameSupplier && !c.Result.ByShipment || c.Result.SharesGoods && c.Live()),
 		prefer(c.Live()),
+
+		// Among advices for the same goods, a release stays with the one that the operator has seen.
 		prefer(c.Result.SharesGoods && s.Operator.shows(c)),
+
+		// The closest resemblance breaks a tie.
 		prefer(c.Result.SameSupplier),
 		prefer(c.Result.SameOrder),
 		prefer(c.Facts.Number == s.Facts.Number),

@@ -207,8 +207,8 @@ func (m *Message) repeatsLater(l *lineage.Lineage) bool {
 
 // lastSent returns the stamp of the last interchange that stated the current version of a lineage, or omitted it.
 func lastSent(l *lineage.Lineage) string {
-	if len(l.Documents) > 0 && l.Ends[l.Latest()].Decided {
-		return cmp.Or(l.Ends[l.Latest()].Stamp, l.Stamp)
+	if end := l.Ends[l.Latest()]; end.Decided {
+		return cmp.Or(end.Stamp, l.Stamp)
 	}
 	return l.Stamp
 }

@@ -298,7 +298,7 @@ var arrivalRules = []Rule{
 		When: "It is an original that resembles one of the partner's own, but is about other goods or is part of a " +
 			"series, and the partner has `known_document: note`. The rules above do not hold it for that " +
 			"resemblance. It raises `document-known`.",
-		applies: func(s *situation) bool { return s.kind == matchSuspect && s.allowedBeside() },
+		applies: (*situation).allowedBeside,
 		detail:  func(_ *situation, d *Decision) { d.Note = NoteAdditional },
 	},
 	{
@@ -307,7 +307,7 @@ var arrivalRules = []Rule{
 			"partner has `known_document: note`. The rules above do not hold it for that. It raises `sscc-elsewhere` " +
 			"or `document-known`.",
 		applies: func(s *situation) bool {
-			return s.unmatched() && !s.revises() && slices.ContainsFunc(s.Candidates, s.allowsRepeatOf)
+			return !s.revises() && slices.ContainsFunc(s.Candidates, s.allowsRepeatOf)
 		},
 		detail: (*situation).noteAllowedRepeat,
 	},
@@ -315,7 +315,7 @@ var arrivalRules = []Rule{
 		Name: "other-supplier", Action: Post,
 		When: "Every earlier document is different, and one of the partner's own only because of its supplier. The decision adds " +
 			"the [reason](#one-supplier-or-two) to the rule's name, as in `other-supplier/other-orders`.",
-		applies: func(s *situation) bool { return s.unmatched() && s.weakestSupplierReason() != "" },
+		applies: func(s *situation) bool { return s.weakestSupplierReason() != "" },
 		detail:  func(s *situation, d *Decision) { d.Rule += "/" + s.weakestSupplierReason() },
 	},
 	{
@@ -375,7 +375,7 @@ func (s *situation) booked() string {
 
 // correctsCancelledAdvice recognises a common way to correct an advice: the sender cancels it, and sends a new original.
 func (s *situation) correctsCancelledAdvice() bool {
-	if s.Facts.Class != model.ClassDespatch || !s.suspect() || s.revises() || s.foreign() || s.with == nil || s.hasTarget() {
+	if s.Facts.Class != model.ClassDespatch || !s.suspect() || s.revises() || s.foreign() || s.hasTarget() {
 		return false
 	}
 	inDoubt := func(c Candidate) bool {

@@ -132,8 +132,7 @@ func (s *situation) repeatsPackageOf(c Candidate) bool {
 	})
 }
 
-// furtherPage reports whether the message continues every related advice.
+// furtherPage reports whether the message continues every related advice. Earlier rules hold a suspect that has none.
 func (s *situation) furtherPage() bool {
-	return s.kind == matchSuspect && s.with != nil &&
-		!slices.ContainsFunc(s.related, func(c Candidate) bool { return !c.Result.Continues })
+	return s.kind == matchSuspect && !slices.ContainsFunc(s.related, func(c Candidate) bool { return !c.Result.Continues })
 }

@@ -31,6 +31,18 @@ func TestStoriesOfACorrectionAndItsOriginal(t *testing.T) {
 		{"a note names the original before hundreds of serial numbers", `
 			invoice no=RE-1001; invoice replacement no=2 items=B:2:8 +FTX+AAI+++RE-1001` + numbered("_%d", 80) +
 			" +FTX+AAI+++" + numbered("_A%d", 80) + " +FTX+AAI+++" + numbered("_B%d", 80) + ` -> hold 1 possible-original`, "1"},
+		{"it corrects the articles, and keeps the order and the quantities", `
+			invoice order=4500123; invoice replacement no=2 order=4500123 items=B:10:12 -> hold 1 possible-original`, "1"},
+		{"it corrects a lost invoice for another part of the order", `
+			invoice order=4500123; invoice replacement no=3 order=4500123 items=B:2:8`, "1 2"},
+		{"an order names its original as an order reference, and a contract on its line", `
+			order no=PO-1001; order replacement no=2 order=PO-1001 items=B:2:8 AAA:8|AAA:8'RFF+CT:7 -> hold 1`, "1"},
+		{"it names the original on a line, after other references, and arrives first", `
+			invoice replacement no=2 items=B:2:8 AAA:8|AAA:8'RFF+CT:7'RFF+IV:` + long + `'RFF+IV:RE-1001
+			invoice no=RE-1001 -> hold 1`, "1"},
+		{"it turns the invoice into a credit note", `invoice; invoice replacement type=381 -> hold 1`, "1"},
+		{"it cites nothing, and arrives first", `invoice replacement no=2 items=A:9:10; invoice -> hold 1 possible-original`, "1"},
+		{"a corrected invoice cites nothing, and arrives first", `invoice type=384 no=2 items=A:9:10; invoice -> hold 1`, "1"},
 		{"it cites the exact date of last year's invoice", `
 			invoice date=2025-03-02; invoice cancellation no=9 cites=1 cited=2025-03-02 -> supersede 1`, ""},
 		{"it cites another day of last year", `invoice date=2025-03-02; invoice cancellation no=9 cites=1 cited=2025-03-05 -> hold 1`, "1"},
@@ -62,6 +74,12 @@ func TestStoriesOfACorrectionAndItsOriginal(t *testing.T) {
 		{"it precedes that cancellation in one interchange", `
 			invoice cancellation no=2 cites=1 sent=2026-03-02 ref=7 index=1; invoice sent=2026-03-02 ref=7 -> post-outdated 1`, ""},
 		{"it was sent after that cancellation, and may be a reissue", `invoice cancellation no=2 cites=1; invoice -> hold 1`, ""},
+		{"the original follows its replacement, and then comes again with a change", `
+			invoice replacement no=2 cites=1 items=A:9:10; invoice -> post-outdated 1; invoice items=A:8:10 -> hold`, "1"},
+		{"it is dated after that replacement", `invoice replacement no=2 cites=1 items=A:9:10; invoice date=2026-03-09 -> hold 1`, "1"},
+		{"citations order a chain whose last envelope seems older", `
+			invoice; invoice replacement no=2 cites=1 items=A:9:10 -> supersede 1
+			invoice replacement no=3 cites=2 items=A:8:10 sent=2026-03-01 ref=7 -> supersede 2`, "3"},
 		{"the middle of a chain arrives last", `
 			invoice; invoice replacement no=3 cites=2 items=A:8:10 -> hold; as-new 2
 			invoice replacement no=2 cites=1 items=A:9:10 -> post-outdated 3`, "3"},
@@ -75,11 +93,17 @@ func TestStoriesOfTheOrderOfVersions(t *testing.T) {
 	const (
 		replaced  = "invoice; invoice replacement items=A:9:10 -> supersede 1;"
 		cancelled = "invoice; invoice cancellation -> supersede 1;"
+		random    = `invoice no=71 items=X:3:7 ref=910000; invoice no=82 items=Y:4:9 ref=730000
+			invoice ref=260000; invoice replacement items=A:9:10 ref=50000 -> supersede 3;`
 	)
 	tell(t, []story{
 		{"a much lower reference, without a history of references", `
 			invoice ref=50000; invoice replacement items=A:9:10 ref=90000 -> supersede
 			invoice replacement items=A:8:10 ref=20000 -> hold 2 unordered-correction`, "2"},
+		{"random references, of which the last is much lower", random + `
+			invoice replacement items=A:8:10 ref=20 -> supersede 4`, "1 2 5"},
+		{"random references, of which the next day's is a little lower", random + `
+			invoice replacement items=A:8:10 ref=49990 sent=2026-03-04 -> supersede 4`, "1 2 5"},
 		{"a daily counter is lower on the same day", replaced + `
 			invoice replacement items=A:8:10 ref=3 daily-references -> hold 2 unordered-correction`, "2"},
 		{"a daily counter has restarted", replaced + `

@@ -16,6 +16,14 @@ func TestStoriesOfARelease(t *testing.T) {
 		{"two held versions replace each other in order, although one names another supplier", `
 			invoice from=acme:name; invoice from=bolt:name -> hold 1; invoice from=acme:name items=A:9:10 -> hold 1
 			replace 2 -> supersede 1; replace 3 -> supersede 4`, "5"},
+		{"the likely original has been purged since the review", `
+			invoice; invoice replacement no=2 items=A:9:10 -> hold 1; purge; replace 2 -> refuse`, ""},
+		{"an unmarked version follows a correction", `
+			invoice replacement; invoice items=A:9:10 -> hold 1; replace 2 -> supersede 1`, "3"},
+		{"only its control reference is lower", `
+			invoice replacement sent=2026-03-02; invoice items=A:9:10 sent=2026-03-02 ref=99 -> hold 1; replace 2 -> supersede 1`, "3"},
+		{"an operator reissues a cancelled invoice", `
+			invoice; invoice cancellation -> supersede; invoice items=A:9:10 -> hold; replace 3 -> reissue`, "4"},
 		{"a review without an original has nothing to replace", "invoice" + heldAccount + "replace 1", "2"},
 		{"it replaces the supplier's invoice that was there at the time", `
 			invoice; invoice replacement` + heldAccount + "replace 2 -> supersede 1", "3"},

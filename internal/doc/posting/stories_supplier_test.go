@@ -8,8 +8,9 @@ import (
 	"github.com/edigw/edigw/internal/doc/posting"
 )
 
-// twoKnown and threeKnown give a partner a history of two or three suppliers.
+// These steps give a partner a history of several suppliers. With sideBySide, two of them have used one number.
 const (
+	sideBySide = "invoice items=X:3:7; invoice from=bolt items=Y:4:9 -> hold; as-new 2;"
 	twoKnown   = "invoice no=71 items=X:3:7; invoice no=82 from=bolt items=Y:4:9;"
 	threeKnown = twoKnown + "invoice no=93 from=cole items=Z:6:11;"
 )
@@ -28,6 +29,29 @@ func TestStoriesOfOneSupplierOrTwo(t *testing.T) {
 		{"suppliers that share numbers cite one order in two formats, with equal quantities", `
 			invoice from=acme:gln; invoice ubl from=bolt:name items=bolts:3:7 -> hold; as-new 2
 			invoice no=2 from=acme:gln order=4500123; invoice no=2 ubl from=bolt:name order=4500123 items=widgets:10:12 -> hold 4`, "1 3 4"},
+		{"equal invoices of two days may have been one invoice", threeKnown + `
+			invoice; invoice from=bolt date=2026-03-03 -> hold; as-new 5; invoice no=2; invoice no=2 from=bolt -> hold 7`, "1 2 3 4 6 7"},
+		{"equal fees for two orders needed no operator", threeKnown + `
+			invoice items=fee:1:50 order=4500123; invoice from=bolt items=fee:1:50 order=4600777
+			invoice no=2; invoice no=2 from=bolt -> hold 6`, "1 2 3 4 5 6"},
+		{"equal invoices had one name and two VAT identifiers", threeKnown + `
+			invoice from=dale vat=DE136695976; invoice from=dale vat=ATU13585627 -> hold; as-new 5
+			invoice no=2 from=dale vat=DE136695976; invoice no=2 from=dale vat=ATU13585627 -> hold 7`, "1 2 3 4 6 7"},
+		{"two suppliers with equal invoices may be one that was renamed", `
+			invoice; invoice from=bolt -> hold; as-new 2; invoice no=2; invoice no=2 from=bolt -> hold 4`, "1 3 4"},
+		{"suppliers share numbers, and one replaces the other's goods", sideBySide + `
+			invoice no=2; invoice no=2 from=bolt replacement -> hold 4`, "1 3 4"},
+		{"they bill equal goods for two orders on two days", sideBySide + `
+			invoice no=2 order=4500123; invoice no=2 from=bolt order=4600777 date=2026-03-09`, "1 3 4 5"},
+		{"they bill equal goods on one day", sideBySide + `invoice no=2; invoice no=2 from=bolt -> hold 4`, "1 3 4"},
+		{"they bill different articles for one amount", sideBySide + `
+			invoice no=2 items=A:10:10 note=DN-1; invoice no=2 from=bolt items=B:10:10 note=DN-2`, "1 3 4 5"},
+		{"they are both active, and one bills the other's articles a week later", sideBySide + `
+			invoice no=55 from=bolt items=C:3:3; invoice no=2 date=2026-03-03; invoice no=2 from=bolt date=2026-03-10 -> hold 5`, "1 3 4 5"},
+		{"a hub converts an invoice, and names its supplier in another way", threeKnown + `
+			invoice from=acme:gln; invoice ubl from=acme:name items=widgets:10:10 -> hold 4`, "1 2 3 4"},
+		{"a hub's suppliers cannot be compared, and bill other things on one day", threeKnown + `
+			invoice from=acme:gln items=fee:1:50; invoice from=dale items=rent:1:700`, "1 2 3 4 5"},
 		{"a partner of two suppliers moves an invoice to the other, and corrects its quantity", twoKnown + `
 			invoice; invoice from=bolt items=A:12:10 -> hold 3`, "1 2 3"},
 		{"two suppliers bill different fees on one delivery note", threeKnown + `
@@ -75,6 +99,7 @@ func TestStoriesOfOneSupplierOrTwo(t *testing.T) {
 }
 
 func TestStoriesOfANumberThatComesAgain(t *testing.T) {
+	const as880 = " GS*IN|GS*GP ST*810|ST*880 BIG*|G01* *****DI*00~|~ IT1*1*|G17* TDS|G33"
 	tell(t, []story{
 		{"regrouped on the same day", `invoice no=2026-1-11; invoice no=2026-11-1 -> hold 1`, "1"},
 		{"regrouped, for another order", `invoice no=2026-1-11 order=4500123; invoice no=2026-11-1 order=4600777`, "1 2"},
@@ -95,6 +120,7 @@ func TestStoriesOfANumberThatComesAgain(t *testing.T) {
 		{"it has changed as well", `order; order unmapped items=A:9:10 -> hold 1`, "1"},
 		{"an unmapped message without a number follows one that has a number", `
 			invoice INVOIC|IFTMIN; invoice no= items=B:2:8 INVOIC|IFTMIN`, "1 2"},
+		{"an 880 comes again, and is not mapped", "invoice x12" + as880 + "; invoice x12 unmapped" + as880 + " -> !post", "1"},
 		{"a call-off replaces an order that was stored unmapped", `
 			order x12 unmapped release=1; order x12 replacement release=1 items=A:9:10 -> supersede 1`, "2"},
 		{"an earlier release has cut the number", `invoice no=RE unverified; invoice no=RE/17 cut=RE -> hold 1 number-cut`, "1"},
@@ -125,6 +151,9 @@ func TestStoriesOfACopy(t *testing.T) {
 		{"UBL states the amount of an 810's line after its allowance", `
 			invoice x12 line=SAC*A*C310***1000 total=90; invoice ubl items=A:10:9 -> absorb 1`, "1"},
 		{"an 810 has only a text where the INVOIC has goods", `invoice; invoice x12 items=thanks:0:0 total=100 -> hold 1`, "1"},
+		{"UBL has only a group line, for other goods", `invoice; invoice ubl items=B:10:10 <a:Item>|<a:BillingReference>` +
+			`<a:InvoiceDocumentReference><b:ID>1</b:ID><b:DocumentStatusCode>GROUP</b:DocumentStatusCode></a:InvoiceDocumentReference>` +
+			`</a:BillingReference><a:Item> -> hold 1`, "1"},
 		{"UBL is generated again with a new UUID", `invoice ubl uuid=a1; invoice ubl copy uuid=b2 -> absorb 1`, "1"},
 		{"a copy has a new invoice date", `invoice DTM+137|DTM+3; invoice copy date=2026-03-09 DTM+137|DTM+3 -> absorb 1`, "1"},
 		{"an 810 is confirmed", `invoice x12; invoice x12 confirmation -> absorb 1`, "1"},
