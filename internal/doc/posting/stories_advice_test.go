@@ -34,6 +34,9 @@ func TestStoriesOfARevisedAdvice(t *testing.T) {
 		{"it resembles a live advice that names another supplier", `
 			advice pallets=:1:40; advice cancellation pallets=:1:40 -> supersede; advice from=bolt pallets=:1:30 -> hold; as-new 3
 			advice pallets=:1:30 -> hold`, "4"},
+		{"the only original that has arrived has another spelling", `
+			advice no=LS-001; advice no=LS-001 cancellation -> supersede; advice replacement pallets=1:1:35 -> hold; as-new 3
+			advice cancellation pallets=1:1:35 -> supersede 4; advice pallets=1:1:30 -> hold`, ""},
 		{"it could not be compared with all shipments", cancelled + "advice pallets=1:1:30 past-limits -> hold uncompared-shipment", ""},
 
 		{"a cancellation needs no comparison with all shipments", "advice; advice cancellation past-limits -> supersede 1", ""},
