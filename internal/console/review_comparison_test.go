@@ -81,6 +81,10 @@ func TestTheSuppliersOfAHubStayApart(t *testing.T) {
 		return strings.NewReplacer("NAD+SU+9520001000010", "NAD+SU+"+supplier, "RE-"+reference, number).Replace(billedTo(account, reference, total))
 	}
 	const first, second = "9520001000034", "9520001000041"
+	// The hub's history shows that these are different suppliers.
+	r.Receive("acme", "", from(first, usualAccount, "A", "OLD-A", "70"))
+	r.Receive("acme", "", from(second, newAccount, "B", "OLD-B", "80"))
+	r.Receive("acme", "", from("9520001000058", "GB29NWBK60161331926819", "C", "OLD-C", "90"))
 	r.drift("", from(first, usualAccount, "1", "H-1", "110"), from(second, newAccount, "2", "H-1", "220"),
 		from(first, usualAccount, "1", "H-1", "115"))
 	r.Assess()
