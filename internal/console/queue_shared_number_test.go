@@ -4,6 +4,7 @@ package console
 
 import (
 	"fmt"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -64,7 +65,19 @@ func TestApprovalOfASharedNumberSkipsASupplierThatHasPostedSince(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	r.proposeFees(4)
-	r.Receive("acme", "", strings.ReplaceAll(monthlyFee(5, 3, 9), ":50'", ":55'"))
+	changed := r.drift("", strings.ReplaceAll(monthlyFee(5, 3, 9), ":50'", ":55'"))
+	for _, step := range []struct {
+		by           accounts.Role
+		action, body string
+	}{
+		{accounts.Operator, "/decide", `{"decision": "process_as_new", "reason": "number_reused"}`},
+		{accounts.Approver, "/approve", ""},
+	} {
+		a := r.Ask(r.Tokens[step.by], http.MethodPost, changed+step.action, step.body, "Content-Type", "application/json")
+		if a.Status >= http.StatusBadRequest {
+			t.Fatalf("%s: %d %s", step.action, a.Status, a.Body)
+		}
+	}
 	r.wantCount("document where supplier_name = 'Supplier 03'", 1)
 	if got := r.approveRow(); got.Posted != 2 {
 		t.Errorf("%+v", got)
