@@ -53,7 +53,8 @@ func TestDriftShowNamesTheMessageThatFollowed(t *testing.T) {
 	o.send("201", "REF2", "RG-1", "129.01")
 	alert := o.drift("open")
 	o.send("201", "REF3", "RG-1", "119.01")
-	requireLineWith(t, o.as("anna", "drift", "show", alert).out, "RG-1: an original, which repeats", ":REF3")
+	requireLineWith(t, o.as("anna", "drift", "show", alert).out, "RG-1", "an original which repeats",
+		"unb:9520001000010:14:9520002000019:14:REF3")
 }
 
 func TestHeldBatchIsShownBriefly(t *testing.T) {
