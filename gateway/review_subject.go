@@ -196,7 +196,12 @@ func (x *decisionTask) prepareSubject(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
-		x.subject.documents = append(x.subject.documents, further.documents...)
+		for _, d := range further.documents {
+			isNamed := func(named NamedDocument) bool { return named.Number == d.Number && named.Issuer == d.Issuer }
+			if !slices.ContainsFunc(x.subject.documents, isNamed) {
+				x.subject.documents = append(x.subject.documents, d)
+			}
+		}
 	}
 	return nil
 }

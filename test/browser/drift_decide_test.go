@@ -41,9 +41,10 @@ func TestDriftEachDecision(t *testing.T) {
 		decision, page, shown string
 		posts                 int
 	}{
-		{"keep_original", despatch("1", driftFewer...), "No document is posted or changed. The drift is closed.", 0},
+		{"keep_original", despatch("1", driftFewer...),
+			"No document is posted or changed. Document: LS-1 from Papierwerk Lindau GmbH. The drift is closed.", 0},
 		{"replace", despatch("2", driftFewer...), "1 document is posted. 1 earlier document is superseded.", 1},
-		{"process_as_new", otherShipment("3"), "1 document is posted. The drift is closed.", 1},
+		{"process_as_new", otherShipment("3"), "1 document is posted. Document: LS-31 from Papierwerk Lindau GmbH. The drift is closed.", 1},
 		{"complete", despatch("4", "UNZ+1", second+"UNZ+2"), "1 document is posted. 1 message is a duplicate", 1},
 		{"reject_and_notify", despatch("5", driftFewer...), "1 rejection notice", 0},
 		{"keep_original", held("81"), "1 rejection notice", 0},
