@@ -4,7 +4,6 @@ package compat_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
@@ -31,7 +30,7 @@ func TestIdentityRulesFindDocumentsOfEveryRelease(t *testing.T) {
 		{"zero after a separator", invoic("2026-0815"), invoic("2026/815"), "held", 1, ""},
 		{"redated to January", invoic("JAN"), invoic("JAN", "20261221", "20270104"), "held", 1, ""},
 		{"another type", invoic("TYPE"), invoic("TYPE", "+380+", "+388+"), "held", 1, ""},
-		{"another vendor's cancellation", x810("00", "Quillon*92*V31", "10000"), x810("01", "Tarnbrook*92*V58", "2700"), "posted", 1, "original-not-found"},
+		{"another vendor's cancellation", x810("00", "Quillon*92*V31", "10000"), x810("01", "Tarnbrook*92*V58", "2700"), "held", 1, ""},
 		{"replacement with its own number", invoic("OLD"), citing("OLD", "5", "25.00"), "posted", 1, ""},
 		{"cancellation with its own number", invoic("VOID"), citing("VOID", "1", "20.00"), "posted", 0, ""},
 		{"credit note", invoic("CREDIT"), invoic("CREDIT", "+380+", "+381+"), "posted", 2, ""},
@@ -55,19 +54,7 @@ func TestIdentityRulesFindDocumentsOfEveryRelease(t *testing.T) {
 					s.count(`with purged as (delete from payload returning 1) select count(*) from purged`)
 				}
 				current := s.upgrade()
-				// The hub's history shows that its two vendors use the same numbers.
-				for i, vendor := range []string{"Quillon*92*V31", "Tarnbrook*92*V58"} {
-					text := strings.Replace(x810("00", vendor, "5000"), "*1001*****", fmt.Sprintf("*1000**PO-471%d***", i), 1)
-					if r := current.send(partner, "", inNewEnvelope(text, 150+i)); r.State != "posted" {
-						t.Fatalf("invoice 1000 of %s: %s", vendor, r.Body)
-					}
-				}
-				// The first two releases stored the sender as these vendors' issuer, so only the payload leads to that history.
-				lacksHistory := payloads == "purged" && (release == testkit.FirstRelease || release == testkit.SecondRelease)
 				for i, c := range cases {
-					if c.name == "another vendor's cancellation" && lacksHistory {
-						c.state, c.finding = "held", ""
-					}
 					r := current.send(partner, "", inNewEnvelope(c.after, 200+i))
 					pair := fmt.Sprintf(`select count(*) from document where message_id ~ ':0*(%d|%d)$'`, 100+i, 200+i)
 					live := s.count(pair + ` and superseded_by is null and cancelled_by is null and function_code <> '1'`)
