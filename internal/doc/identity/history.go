@@ -65,7 +65,8 @@ func (h History) With(earlier, later *Facts, ofEarlier, ofLater []*Facts) Histor
 	}
 	sameAccount := func(f *Facts) bool { return overlap(f.accounts, later.accounts) }
 	bothUseAccount := slices.ContainsFunc(ofEarlier, sameAccount) && slices.ContainsFunc(ofLater, sameAccount)
-	h.SharedAccount = h.SharedAccount || bothUseAccount && (h.Concurrent || h.SideBySide)
+	mayBeTwoNames := h.Suppliers == 2 // of one supplier, which uses both at the same time
+	h.SharedAccount = h.SharedAccount || bothUseAccount && (h.Concurrent && !mayBeTwoNames || h.SideBySide)
 	return h
 }
 
