@@ -48,7 +48,7 @@ func TestOnlyTheFaultOfADocumentSetsItAside(t *testing.T) {
 			return projection.Environmental(errors.New("no memory"))
 		}, 0},
 		"full disk":       {fail(&pgconn.PgError{Code: "53100"}), 0},
-		"missing table":   {execute(`select from missing`), 0},
+		"missing table":   {execute(`select from no_such_table`), 0},
 		"lost connection": {execute(`select pg_terminate_backend(pg_backend_pid())`), 0},
 		"network":         {fail(&net.OpError{Op: "dial", Err: errors.New("refused")}), 0},
 		"lock of another": {execute(`select pg_advisory_xact_lock(1)`), 0},
