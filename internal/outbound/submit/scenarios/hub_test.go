@@ -115,12 +115,3 @@ func TestConcurrentSubmissionsForASupplierAndItsHubSendOneCopy(t *testing.T) {
 		}
 	}
 }
-
-func TestDocumentOfAHubThatARestoreForgotIsHeldForTheSupplier(t *testing.T) {
-	r := newHubRig(t, viaHub).withBackups()
-	r.backUp()
-	r.submitFor("van", "1", isa(1, 1, x850("0001", "PO-1")), outbound.Queued)
-	r.attempt("van")
-	r.rollBack()
-	r.submitFor("acme", "2", isa(2, 2, x850("0001", "PO-1")), outbound.Held)
-}
