@@ -24,6 +24,8 @@ type Spec struct {
 	// Refusals is how many times the destination may reject an event before the event is parked for an operator
 	// and the next event is sent.
 	Refusals int `json:"refusals" yaml:"refusals"`
+	// IncludePartners makes an organisation in Partners stand for its partners too, and not only for its own events.
+	IncludePartners *bool `json:"include_partners,omitempty" yaml:"include_partners,omitempty"`
 	// SkipAcknowledgements omits the document.created events of received 997, 999, TA1 and CONTRL messages.
 	SkipAcknowledgements bool `json:"skip_acknowledgements,omitempty" yaml:"skip_acknowledgements,omitempty"`
 	// Originals delivers each posted interchange as it was received, instead of events, to a folder or a webhook.
@@ -201,13 +203,4 @@ func matchingTypes(pattern string) (list []string) {
 		}
 	}
 	return list
-}
-
-// selectPartners returns those of the configured partners that the subscription may apply to. Only the database knows
-// the partners of an organisation; see covers.
-func (s *Spec) selectPartners(configured []string) []string {
-	if len(s.Partners) == 0 || s.Originals {
-		return configured
-	}
-	return slices.DeleteFunc(slices.Clone(configured), func(p string) bool { return !slices.Contains(s.Partners, p) })
 }

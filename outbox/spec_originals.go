@@ -20,6 +20,8 @@ func (s *Spec) completeOriginals(fault faultFunc) error {
 		return fault("originals", "originals can be delivered only to a folder or a webhook")
 	case !slices.Equal(s.Types, []string{DocumentCreated}):
 		return fault("types", "a subscription to originals receives no events: remove this setting")
+	case s.IncludePartners != nil && !*s.IncludePartners:
+		return fault("include_partners", "an organisation has no originals of its own: remove this setting")
 	case s.Webhook != nil && s.Webhook.IncludeDocument:
 		return fault("webhook.include_document", "a subscription to originals receives no JSON documents: remove this setting")
 	}

@@ -113,7 +113,7 @@ func (s *Streams) duePartners(ctx context.Context, latest map[string]Place) ([]s
 		selected[id] = latest[id]
 	}
 	covered := "true"
-	if s.Spec.Originals {
+	if s.Spec.IncludesPartners() {
 		covered = covers("p.id")
 	}
 	owners, xids, ids := cursorArrays(selected)

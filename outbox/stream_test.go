@@ -92,6 +92,9 @@ func (p *streamRig) tx(f func(tx pgx.Tx) error) error {
 
 func (p *streamRig) put(spec outbox.Spec) {
 	p.t.Helper()
+	if len(spec.Partners) > 0 {
+		p.addPartners("north", "acme", "bolt")
+	}
 	if err := p.tx(func(tx pgx.Tx) error { _, err := outbox.PutTx(context.Background(), tx, spec); return err }); err != nil {
 		p.t.Fatal(err)
 	}

@@ -25,6 +25,11 @@ type Subscription struct {
 	Changed  time.Time  `json:"changed_at"`
 	// Skipped counts the documents that precede its start, if its first spec stated none, and that no backfill has sent.
 	Skipped int `json:"-"`
+	// UnknownPartners are the IDs in Partners that name no partner or organisation.
+	UnknownPartners []string `json:"unknown_partners,omitempty"`
+	// UndecidedOrganisations are the organisations in Partners whose partners are left out, because the subscription is
+	// older than IncludePartners.
+	UndecidedOrganisations []string `json:"undecided_organisations,omitempty"`
 }
 
 // Subscriptions reads subscriptions and their delivery progress.
@@ -39,12 +44,14 @@ var (
 	ErrNotSetAside    = errors.New("no such parked event")
 )
 
-const subscriptionColumns = `s.spec, s.revision, s.paused_at, s.paused_by, s.reason, s.failure, s.created_at, s.changed_at, s.skipped`
+const subscriptionColumns = `s.spec, s.revision, s.paused_at, s.paused_by, s.reason, s.failure, s.created_at, s.changed_at, s.skipped, ` +
+	unknownPartners + `, ` + undecidedOrganisations
 
 func scanSubscription(row pgx.CollectableRow) (*Subscription, error) {
 	var s Subscription
 	var spec []byte
-	if err := row.Scan(&spec, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Failure, &s.Created, &s.Changed, &s.Skipped); err != nil {
+	if err := row.Scan(&spec, &s.Revision, &s.Paused, &s.PausedBy, &s.Reason, &s.Failure, &s.Created, &s.Changed, &s.Skipped,
+		&s.UnknownPartners, &s.UndecidedOrganisations); err != nil {
 		return nil, err
 	}
 	var err error
@@ -88,6 +95,9 @@ func PutTx(ctx context.Context, tx pgx.Tx, spec Spec) (changed bool, err error) 
 		spec.From = FromNow
 	}
 	if err := checkSameContent(ctx, tx, &spec); err != nil {
+		return false, err
+	}
+	if err := spec.ResolvePartners(ctx, tx); err != nil {
 		return false, err
 	}
 	text, err := encodeSpec(spec)

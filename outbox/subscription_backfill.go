@@ -62,6 +62,8 @@ func backfill(ctx context.Context, tx pgx.Tx, name string, since time.Time) (int
 		const posting = `partner_id, xid, ` + postingOfBody
 		wanted += ` and ` + hasEffect
 		distinct, order = `distinct on (`+posting+`)`, `order by `+posting+`, event_id`
+	}
+	if spec.IncludesPartners() {
 		if err := tx.QueryRow(ctx, `select $1::text[] || array(select partner_id from partner where organisation_id = any($1))`,
 			spec.Partners).Scan(&spec.Partners); err != nil {
 			return 0, err

@@ -181,6 +181,10 @@ func (c *subscriptionsApply) Run(a *app) error {
 		if s.Subscription != nil && s.Failure != "" {
 			a.progress("warning: subscription %s: %s", spec.Name, display.Printable(s.Failure))
 		}
+		if s.Subscription != nil && len(s.UndecidedOrganisations) > 0 {
+			a.progress("warning: subscription %s gets no events for the partners of %s, unless it lists them; "+
+				"set include_partners to true or false", spec.Name, strings.Join(s.UndecidedOrganisations, ", "))
+		}
 	}
 	return nil
 }

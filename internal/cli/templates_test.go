@@ -30,7 +30,7 @@ func TestEveryKindOfConnectionHasATemplate(t *testing.T) {
 		"sources": reflect.TypeFor[source.Spec](), "subscriptions": reflect.TypeFor[outbox.Spec](),
 	} {
 		for key, field := range yamlFields(spec) {
-			if field.Kind() == reflect.Pointer && !slices.Contains(templateKinds(t, command), key) {
+			if field.Kind() == reflect.Pointer && field.Elem().Kind() == reflect.Struct && !slices.Contains(templateKinds(t, command), key) {
 				t.Errorf("%s has no template for %s", command, key)
 			}
 		}

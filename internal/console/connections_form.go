@@ -44,6 +44,8 @@ type connectionForm struct {
 	side     *connectionSide
 	settings settingsTree
 	secrets  []outbox.SecretUse // of the stored connection
+
+	ownEventsOnly []string // the listed IDs, if the stored subscription leaves out the partners of an organisation
 }
 
 // connectionInput is a field with its current value.
@@ -80,6 +82,9 @@ func (s *connectionSide) load(v *visit) (*connectionForm, error) {
 	switch stored := stored.(type) {
 	case api.Subscription:
 		spec, f.Revision, f.secrets = stored.Spec, stored.Revision, stored.Secrets()
+		if !stored.IncludesPartners() {
+			f.ownEventsOnly = stored.Partners
+		}
 	case *source.Source:
 		stored.Partner, stored.Partners = "", stored.PartnerIDs() // the form has one field for both
 		spec, f.Revision, f.secrets = stored.Spec, stored.Revision, stored.Secrets()
@@ -176,7 +181,7 @@ func (s *connectionSide) showWith(v *visit, test *api.ConnectionTest) error {
 	return v.show("connection_form", f)
 }
 
-// choices returns the options of a picker. A destination can also select the events of an organisation itself.
+// choices returns the options of a picker. A destination can also select an organisation.
 func (f *connectionForm) choices(field connectionField, selected []string) []pickerChoice {
 	if field.Input == inputChoices {
 		return codeChoices(field.Options, selected)
@@ -184,7 +189,11 @@ func (f *connectionForm) choices(field connectionField, selected []string) []pic
 	owners := slices.Clone(f.Partners)
 	for _, p := range f.Partners {
 		if f.side == destinations && !slices.ContainsFunc(owners, func(o api.PartnerItem) bool { return o.ID == p.Organisation }) {
-			owners = append(owners, api.PartnerItem{ID: p.Organisation, Name: say("connection.own_events", p.Organisation)})
+			name := say("connection.organisation", p.Organisation)
+			if slices.Contains(f.ownEventsOnly, p.Organisation) {
+				name = say("connection.own_events", p.Organisation)
+			}
+			owners = append(owners, api.PartnerItem{ID: p.Organisation, Name: name})
 		}
 	}
 	return owners.Choices(selected...)
@@ -314,24 +323,7 @@ func (f *connectionForm) request(v *visit, name string) (request any, generated 
 	if err := r.Complete(); err != nil {
 		return nil, "", apiserver.SubscriptionProblem(err)
 	}
-	return r, generated, cmp.Or(f.checkKeptSecrets(r.Secrets(), values), v.checkEventOwners(r.Partners))
-}
-
-// checkEventOwners rejects an ID that names no partner or organisation, because it would silently match no event.
-func (v *visit) checkEventOwners(ids []string) error {
-	if len(ids) == 0 {
-		return nil
-	}
-	known, err := getAll[api.PartnerItem](v, "/partners")
-	if err != nil {
-		return err
-	}
-	for _, id := range ids {
-		if !slices.ContainsFunc(known, func(p api.PartnerItem) bool { return p.ID == id || p.Organisation == id }) {
-			return objection(http.StatusUnprocessableEntity, "connection.unknown_partner", id).About("partners")
-		}
-	}
-	return nil
+	return r, generated, f.checkKeptSecrets(r.Secrets(), values)
 }
 
 // checkKeptSecrets requires that each secret is either entered or still goes to the same endpoint. The API enforces

@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/partners"
 )
 
 var subscriptionRoutes = []Route{{
@@ -143,19 +144,19 @@ func (c *call) listSubscriptions() error {
 		partner, state := c.text["partner"], c.text["state"]
 		told := func(kind string) bool { return slices.Contains(s.Wants(), kind) }
 		if (state == "" || state == item.State) && (kinds == nil || slices.ContainsFunc(kinds, told)) &&
-			(partner == "" || c.subscribes(s, partner)) {
+			(partner == "" || c.subscribes(&s.Spec, partner)) {
 			items = append(items, item)
 		}
 	}
 	return c.reply(http.StatusOK, pageByName(&c.query, items, func(s api.Subscription) string { return s.Name }))
 }
 
-// subscribes reports whether a subscription applies to a partner. For originals, an organisation stands for its partners.
-func (c *call) subscribes(s *outbox.Subscription, partner string) bool {
-	if p := c.api.Directory.Partner(partner); s.Originals && p != nil && slices.Contains(s.Partners, p.Organisation) {
-		return true
+// subscribes reports whether a subscription applies to a partner, or to an organisation's own events.
+func (c *call) subscribes(s *outbox.Spec, id string) bool {
+	if p := c.api.Directory.Partner(id); p != nil {
+		return s.Selects(id, p.Organisation)
 	}
-	return len(s.Partners) == 0 || slices.Contains(s.Partners, partner)
+	return s.Selects(id, id)
 }
 
 func (c *call) showSubscription() error {
@@ -222,6 +223,9 @@ func (c *call) putSubscription() error {
 	if err != nil {
 		return err
 	}
+	if err := spec.ResolvePartners(c.ctx(), c.api.Subscriptions.Pool); err != nil {
+		return SubscriptionProblem(err)
+	}
 	changed := false
 	do, err := c.onRevision(spec.Name, c.withSecrets(outbox.Put(spec, &changed), secrets, outbox.Revise(spec.Name)))
 	if err != nil {
@@ -232,7 +236,7 @@ func (c *call) putSubscription() error {
 		return err
 	}
 	detail := secrets.Audited(spec)
-	if slices.ContainsFunc(existing, func(s *outbox.Subscription) bool { return s.Name == spec.Name && narrows(&s.Spec, &spec) }) {
+	if slices.ContainsFunc(existing, func(s *outbox.Subscription) bool { return s.Name == spec.Name && c.narrows(&s.Spec, &spec) }) {
 		detail["narrowed"] = true
 		do = queue.CountingDropped(spec.Name, detail, do)
 	}
@@ -243,11 +247,12 @@ func (c *call) putSubscription() error {
 }
 
 // narrows reports whether a change of a subscription drops a type or partner, and with it the events that wait.
-func narrows(before, after *outbox.Spec) bool {
-	drops := func(before, after []string) bool { // an empty list selects everything
-		return len(after) > 0 && (len(before) == 0 || slices.ContainsFunc(before, func(s string) bool { return !slices.Contains(after, s) }))
-	}
-	return drops(before.Wants(), after.Wants()) || drops(before.Partners, after.Partners)
+func (c *call) narrows(before, after *outbox.Spec) bool {
+	dropsType := slices.ContainsFunc(before.Wants(), func(typ string) bool { return !slices.Contains(after.Wants(), typ) })
+	dropsOwner := func(id string) bool { return c.subscribes(before, id) && !c.subscribes(after, id) }
+	return dropsType || slices.ContainsFunc(c.api.Directory.Partners(), func(p *partners.Partner) bool {
+		return dropsOwner(p.ID) || dropsOwner(p.Organisation)
+	})
 }
 
 func (c *call) deleteSubscription() error {

@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/platform/undelivered"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
 )
@@ -28,7 +29,8 @@ type stoppedStream struct {
 	PausedBy              string
 }
 
-// stoppedStreams includes the streams in which only a resend keeps failing.
+// stoppedStreams includes the streams in which only a resend keeps failing. It omits those of partners that have been removed
+// from the subscription, which are never tried again.
 func (s *Search) stoppedStreams(ctx context.Context) ([]stoppedStream, error) {
 	streams, err := pgrows.All(ctx, s.Subscriptions.Pool, pgx.RowToStructByPos[stoppedStream], `
 		select distinct on (1, 2) * from (
@@ -38,6 +40,7 @@ func (s *Search) stoppedStreams(ctx context.Context) ([]stoppedStream, error) {
 			union all
 			select subscription, partner_id, attempts, since, failure, false, '' from subscription_event
 			where state = 1 and attempts > 0 and since < now() - $1::interval) as t
+		where exists (select from subscription s where s.name = t.subscription and `+undelivered.Covers("t.partner_id")+`)
 		order by 1, 2, paused desc, 4`, briefFailure)
 	if err != nil {
 		return nil, fmt.Errorf("list the stopped streams: %w", err)
@@ -57,9 +60,7 @@ func findStoppedSubscriptions(ctx context.Context, s *Search) error {
 	}
 	for _, sub := range list {
 		streams := slices.DeleteFunc(slices.Clone(stopped), func(t stoppedStream) bool {
-			// The stream of a partner that has been removed from the subscription is never tried again.
-			selected := len(sub.Partners) == 0 || sub.Originals || slices.Contains(sub.Partners, t.Partner)
-			return t.Subscription != sub.Name || !selected
+			return t.Subscription != sub.Name
 		})
 		items, err := s.stopsOf(ctx, sub, streams)
 		if err == nil && len(items) == 0 {

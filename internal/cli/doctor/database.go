@@ -105,6 +105,7 @@ func (d *doctor) databaseState(ctx context.Context, db *server.Database) {
 	if d.outbound(ctx, db.Pool) { // while delivery is paused, waiting work is expected
 		d.fileExport(ctx, db.Pool)
 		d.subscriptions(ctx, db.Pool)
+		d.subscribedPartners(ctx, db.Pool)
 	}
 	d.restore(ctx, db.Pool)
 	d.eventFeed(ctx, db.Pool)

@@ -25,7 +25,7 @@ func (d *doctor) unguardedRoutes(ctx context.Context, pool *pgxpool.Pool, checki
 	}
 	all = slices.DeleteFunc(all, func(p *partners.Partner) bool { return !checking[p.Organisation] })
 	subscriptions = slices.DeleteFunc(subscriptions, func(s *outbox.Subscription) bool {
-		return len(s.Partners) > 0 && !slices.ContainsFunc(all, func(p *partners.Partner) bool { return slices.Contains(s.Partners, p.ID) })
+		return len(s.Partners) > 0 && !slices.ContainsFunc(all, func(p *partners.Partner) bool { return s.Selects(p.ID, p.Organisation) })
 	})
 	d.warnOfUnguarded(subscriptions, all)
 }

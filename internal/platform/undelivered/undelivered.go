@@ -16,11 +16,12 @@ const (
 	Settings       = `coalesce(s.spec->'originals', s.spec)`
 )
 
-// Covers returns the condition that subscription s applies to a partner. An organisation has events of its own but no
-// originals, so in a subscription to originals it stands for its partners.
+// Covers returns the condition that subscription s applies to a partner, or to an organisation's own events; see
+// outbox.Spec.Selects.
 func Covers(partner string) string {
 	const listed = Settings + `->'partners'`
-	return `(coalesce(nullif(` + listed + `, 'null'), '[]') = '[]' or ` + listed + ` ? ` + partner + ` or ` + WantsOriginals + ` and exists (
+	const includesPartners = `(` + WantsOriginals + ` or s.spec @> '{"include_partners": true}')`
+	return `(coalesce(nullif(` + listed + `, 'null'), '[]') = '[]' or ` + listed + ` ? ` + partner + ` or ` + includesPartners + ` and exists (
 		select from partner member where member.partner_id = ` + partner + ` and ` + listed + ` ? member.organisation_id))`
 }
 

@@ -55,8 +55,8 @@ connection.not_a_number: "{0}: enter a whole number."
 connection.sender.invalid: "Senders: list {0} once, and choose its partner."
 connection.sender.address: Address or domain
 connection.sender.choose: Choose a partner
-connection.own_events: "Your organisation ({0})"
-connection.unknown_partner: "There is no partner with the ID “{0}”."
+connection.organisation: "Your organisation ({0}) and all its partners"
+connection.own_events: "Your organisation ({0}), without its partners"
 connection.no_partner: Enter the ID of at least one partner.
 connection.enter_again: The address or its security settings have changed. Enter the marked secrets again; a saved secret is never sent to another address.
 connection.name_hint: Lower-case letters, digits, dots and hyphens, such as “warehouse”. It cannot be changed later.
