@@ -11,19 +11,30 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+
+	"github.com/edigw/edigw/internal/platform/durable"
+	"github.com/edigw/edigw/internal/platform/owner"
 )
 
-// account is the operating system user that the server runs as. PostgreSQL refuses to run as root, so root drops to
-// postgres, or to nobody if that user does not exist. Any other user runs the server itself.
+// account is the operating system user that the server runs as. PostgreSQL refuses to run as root, so root drops to the
+// owner of the server's directory. If that is root, it drops to postgres, or to nobody if that user does not exist. Any
+// other user runs the server itself.
 type account struct {
 	name     string
 	uid, gid int
 	drop     bool
+	gateway  owner.User // owns the directory, the lock, the password and the master key
 }
 
-func accountFor(euid int) (account, error) {
-	if euid != 0 {
-		return account{uid: euid, gid: os.Getegid()}, nil
+// Owner returns the user whose gateway uses the server in dir: the owner of dir or, until it exists, of its parent.
+func Owner(dir string) owner.User { return owner.Of(dir, filepath.Dir(dir)) }
+
+func accountFor(dir string) (account, error) {
+	if me := owner.Current(); me.UID != 0 {
+		return account{uid: me.UID, gid: me.GID, gateway: me}, nil
+	}
+	if u := Owner(dir); u.ServedByRoot() {
+		return account{name: u.String(), uid: u.UID, gid: u.GID, drop: true, gateway: u}, nil
 	}
 	for _, name := range []string{"postgres", "nobody"} {
 		u, err := user.Lookup(name)
@@ -54,18 +65,18 @@ func (a account) attributes() *syscall.SysProcAttr {
 	return attr
 }
 
-// makeHome creates the server's directory and checks that the account can traverse its parents. Only the contents
-// belong to the account.
+// makeHome creates the server's directory and checks that the account can traverse its parents. The directory belongs
+// to the gateway's user, and only the contents to the account.
 func (a account) makeHome(dir string) error {
 	mode := os.FileMode(0o700)
-	if a.drop {
+	if a.gateway.UID != a.uid {
 		mode = 0o711
 	}
-	if err := os.MkdirAll(dir, mode); err != nil {
+	if err := durable.MkdirAll(dir, mode); err != nil {
 		return err
 	}
-	if !a.drop {
-		return nil
+	if a.gateway.UID == a.uid {
+		return a.gateway.Give(dir)
 	}
 	for d := dir; ; d = filepath.Dir(d) {
 		st, err := os.Stat(d)
@@ -104,7 +115,7 @@ func (a account) mkdir(path string, mode os.FileMode) error {
 }
 
 func (a account) write(path string, b []byte) error {
-	if err := os.WriteFile(path, b, 0o600); err != nil {
+	if err := durable.WriteFile(path, b); err != nil {
 		return err
 	}
 	return a.own(path)

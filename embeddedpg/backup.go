@@ -13,6 +13,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // Backup copies the cluster of the server running in dataDir, with the write-ahead log needed to recover it, and
@@ -46,7 +49,7 @@ func backup(ctx context.Context, dataDir, to string) error {
 	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := os.MkdirAll(to, 0o700); err != nil {
+	if err := durable.MkdirAll(to, 0o700); err != nil {
 		return err
 	}
 	data := filepath.Join(to, "data")
@@ -56,10 +59,11 @@ func backup(ctx context.Context, dataDir, to string) error {
 	if err := bin.run(ctx, "", "pg_verifybackup", "-q", data); err != nil {
 		return err
 	}
-	if err := copySecrets(dataDir, to); err != nil {
+	// pg_basebackup syncs the cluster before it gives the manifest its name.
+	if err := durable.Sync(filepath.Join(data, "backup_manifest"), data); err != nil {
 		return err
 	}
-	return syncDir(to)
+	return copySecrets(dataDir, to)
 }
 
 // run runs a PostgreSQL client program, connected to the URL at if that is not empty. The password is passed in the
@@ -79,6 +83,9 @@ func (b binaries) run(ctx context.Context, at, program string, args ...string) e
 		password, _ := u.User.Password()
 		cmd.Env = append(cmd.Env, "PGHOST="+u.Query().Get("host"), "PGPORT="+u.Query().Get("port"), "PGUSER="+u.User.Username(), "PGPASSWORD="+password)
 	}
+	// pg_basebackup forks a process for the write-ahead log, which must end with it.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	var said bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &said, &said
 	if err := cmd.Run(); err != nil {

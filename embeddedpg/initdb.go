@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // initCluster creates the cluster in dir/data if there is none. It runs initdb in another directory and renames it,
@@ -37,7 +39,7 @@ func initCluster(ctx context.Context, dir string, bin binaries, acct account, un
 	if err := os.Rename(fresh, data); err != nil {
 		return err
 	}
-	return syncDir(dir)
+	return durable.Sync(dir)
 }
 
 func initdb(ctx context.Context, dir, data string, bin binaries, acct account, unsafe bool) (err error) {
@@ -90,12 +92,4 @@ func childEnv() []string {
 		env = append(env, kv)
 	}
 	return env
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

@@ -98,7 +98,7 @@ func Move(ctx context.Context, opts MoveOptions) (Moved, error) {
 }
 
 func (m *move) run(ctx context.Context) (moved Moved, err error) {
-	if m.acct, err = accountFor(os.Geteuid()); err != nil {
+	if m.acct, err = accountFor(m.dir); err != nil {
 		return moved, err
 	}
 	if _, err := os.Stat(m.dir); errors.Is(err, fs.ErrNotExist) {

@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // control holds fields of a cluster's control file.
@@ -66,7 +68,7 @@ func (m *move) fresh(ctx context.Context) error {
 	case m.to.major >= 18: // checksums are the default from version 18
 		args = append(args, "--no-data-checksums")
 	}
-	password, err := os.ReadFile(passwordFile(m.dir))
+	password, err := readSecret(passwordFile(m.dir))
 	if err == nil {
 		text := strings.TrimSpace(string(password))
 		if err := m.acct.write(filepath.Join(m.in, "password"), []byte(text+"\n")); err != nil {
@@ -180,14 +182,14 @@ func (m *move) settings() error {
 			return err
 		}
 		draft := filepath.Join(m.in, name)
-		if err := errors.Join(writeSynced(draft, b), m.acct.own(draft)); err != nil {
+		if err := m.acct.write(draft, b); err != nil {
 			return err
 		}
 		if err := os.Rename(draft, filepath.Join(m.next, name)); err != nil {
 			return err
 		}
 	}
-	return syncDir(m.next)
+	return durable.Sync(m.next)
 }
 
 // tool runs a PostgreSQL program as the server's account in the working directory. The program is killed when ctx ends

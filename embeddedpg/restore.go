@@ -12,7 +12,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // Restore replaces the cluster in dataDir with the backup in the given source directory. It first verifies the backup,
@@ -32,7 +35,7 @@ func Restore(ctx context.Context, from, dataDir string, log *slog.Logger, ready 
 }
 
 func restore(ctx context.Context, from, dir string, log *slog.Logger, ready func(url string) error) (aside string, err error) {
-	acct, err := accountFor(os.Geteuid())
+	acct, err := accountFor(dir)
 	if err != nil {
 		return "", err
 	}
@@ -89,6 +92,7 @@ func (a account) bring(from, to string) error {
 	if err := a.makeHome(to); err != nil {
 		return err
 	}
+	var dirs []string
 	err := filepath.WalkDir(filepath.Join(from, "data"), func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -99,6 +103,7 @@ func (a account) bring(from, to string) error {
 		}
 		switch {
 		case d.IsDir():
+			dirs = append(dirs, filepath.Join(to, name))
 			return a.mkdir(filepath.Join(to, name), 0o700)
 		case !d.Type().IsRegular():
 			return fmt.Errorf("%s is not a regular file, so it was not written by `edigw database backup`", path)
@@ -108,11 +113,14 @@ func (a account) bring(from, to string) error {
 	if err != nil {
 		return err
 	}
+	if err := durable.Sync(dirs...); err != nil {
+		return err
+	}
 	return copySecrets(from, to)
 }
 
 func (a account) copyFile(from, to string) (err error) {
-	in, err := os.Open(from)
+	in, err := os.OpenFile(from, os.O_RDONLY|syscall.O_NOFOLLOW, 0)
 	if err != nil {
 		return err
 	}
@@ -122,10 +130,7 @@ func (a account) copyFile(from, to string) (err error) {
 		return err
 	}
 	_, err = io.Copy(out, in)
-	if err == nil {
-		err = out.Sync()
-	}
-	if err := errors.Join(err, out.Close()); err != nil {
+	if err := errors.Join(err, durable.Close(out)); err != nil {
 		return err
 	}
 	return a.own(to)
@@ -165,7 +170,7 @@ func takePlace(dir, beside string) (aside string, err error) {
 	if err != nil {
 		return "", err
 	}
-	if err := syncDir(filepath.Dir(dir)); err != nil {
+	if err := durable.Sync(filepath.Dir(dir)); err != nil {
 		return "", err
 	}
 	if version, err := clusterVersion(filepath.Join(aside, "data")); err != nil || version > 0 {

@@ -2,9 +2,14 @@ package embeddedpg
 
 import (
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
+
+	"github.com/edigw/edigw/internal/platform/durable"
+	"github.com/edigw/edigw/internal/platform/owner"
 )
 
 // MasterKeyFile returns the path at which the gateway may keep the key that encrypts secrets in the cluster in dataDir.
@@ -24,16 +29,31 @@ func copySecrets(from, to string) error {
 }
 
 func copySecret(from, to string) error {
-	secret, err := os.ReadFile(from)
+	secret, err := readSecret(from)
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	return writeSecret(to, secret)
+}
+
+// readSecret reads a file of the gateway. Root does not follow a link that another user may have placed.
+func readSecret(path string) ([]byte, error) {
+	flags := os.O_RDONLY
+	if owner.Of(filepath.Dir(path)).ServedByRoot() {
+		flags |= syscall.O_NOFOLLOW
+	}
+	f, err := os.OpenFile(path, flags, 0)
 	if err != nil {
+		return nil, err
+	}
+	secret, err := io.ReadAll(f)
+	return secret, errors.Join(err, f.Close())
+}
+
+// writeSecret writes a file that only the owner of its directory can read.
+func writeSecret(path string, secret []byte) error {
+	if err := durable.WriteFile(path, secret); err != nil {
 		return err
 	}
-	if _, err = f.Write(secret); err == nil {
-		err = f.Sync()
-	}
-	return errors.Join(err, f.Close())
+	return owner.Of(filepath.Dir(path)).Give(path)
 }

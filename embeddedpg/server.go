@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -41,6 +42,15 @@ type Options struct {
 
 	// Log receives the server's log lines. Nil discards them.
 	Log *slog.Logger
+
+	// Existing makes Start fail with ErrNoCluster instead of creating a cluster.
+	Existing bool
+
+	// Yields promises that the caller stops the server as soon as [Server.Wanted] reports true.
+	Yields bool
+
+	// Preempts makes Start ask a process that set Yields for the directory, and wait until it is free.
+	Preempts bool
 
 	// Unsafe disables durability and password authentication. It is for tests only.
 	Unsafe bool
@@ -70,6 +80,9 @@ type Server struct {
 	stopped  error
 }
 
+// ErrNoCluster reports that a directory has no cluster, and Options.Existing forbids creating one.
+var ErrNoCluster = errors.New("there is no database")
+
 // silence limits how long a started server may stay unreachable. A server in recovery is awaited for as long as the
 // context allows, because killing it only prolongs the next recovery.
 const silence = time.Minute
@@ -96,21 +109,24 @@ func Start(ctx context.Context, opts Options) (*Server, error) {
 }
 
 func (s *Server) start(ctx context.Context, opts Options) (err error) {
-	acct, err := accountFor(os.Geteuid())
-	if err != nil {
-		return err
-	}
-	bin, err := s.find(opts.Bin)
+	acct, err := accountFor(s.dir)
 	if err != nil {
 		return err
 	}
 	if err := notCutOff(s.dir); err != nil {
 		return err
 	}
+	if opts.Existing && !HasCluster(s.dir) {
+		return ErrNoCluster
+	}
+	bin, err := s.find(opts.Bin)
+	if err != nil {
+		return err
+	}
 	if err := acct.makeHome(s.dir); err != nil {
 		return err
 	}
-	if s.lock, err = lockDir(s.dir); err != nil {
+	if s.lock, err = lockFor(ctx, s.dir, opts); err != nil {
 		return err
 	}
 	defer func() {
@@ -152,6 +168,26 @@ func (s *Server) start(ctx context.Context, opts Options) (err error) {
 	}
 	s.boot = &boot
 	return boot(ctx)
+}
+
+// HasCluster reports whether dir has a cluster, possibly in an interrupted upgrade. It also reports true if it cannot tell.
+func HasCluster(dir string) bool {
+	for _, path := range []string{filepath.Join(dir, "data", "PG_VERSION"), moving(dir)} {
+		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
+			return true
+		}
+	}
+	return false
+}
+
+// Running reports whether the server in dir accepts connections on its socket.
+func Running(dir string) bool {
+	abs, err := filepath.Abs(dir)
+	if err != nil {
+		return false
+	}
+	conn, err := net.Dial("unix", filepath.Join(socketPath(abs), ".s.PGSQL."+port))
+	return err == nil && conn.Close() == nil
 }
 
 // find gives the installation that fits the cluster.
@@ -251,7 +287,7 @@ func URL(dataDir string) (string, error) {
 
 func connection(dir, socket string) (string, error) {
 	u := url.URL{Scheme: "postgres", User: url.User(User), Path: "/" + Database}
-	password, err := os.ReadFile(passwordFile(dir))
+	password, err := readSecret(passwordFile(dir))
 	switch {
 	case err == nil:
 		u.User = url.UserPassword(User, strings.TrimSpace(string(password)))
@@ -275,7 +311,7 @@ func newPassword(dir string) (string, error) {
 		return "", err
 	}
 	password := hex.EncodeToString(b)
-	return password, os.WriteFile(passwordFile(dir), []byte(password+"\n"), 0o600)
+	return password, writeSecret(passwordFile(dir), []byte(password+"\n"))
 }
 
 func signalled(err error) bool {

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // moving returns the working directory of an upgrade.
@@ -39,16 +41,13 @@ func keptName(dir string, major int) (string, error) {
 
 // change puts the new cluster in place and sets the old one aside.
 func (m *move) change() (kept string, err error) {
-	if err := syncDir(m.next); err != nil {
+	if err := durable.Sync(m.next); err != nil {
 		return "", err
 	}
 	if kept, err = keptName(m.dir, m.from.major); err != nil {
 		return "", err
 	}
-	if err := writeSynced(readyMark(m.dir), []byte(kept)); err != nil {
-		return "", err
-	}
-	if err := syncDir(m.in); err != nil {
+	if err := writeSecret(readyMark(m.dir), []byte(kept)); err != nil {
 		return "", err
 	}
 	m.Hook("complete")
@@ -61,10 +60,10 @@ func (m *move) change() (kept string, err error) {
 		if err := os.Rename(m.next, m.data); err != nil {
 			return "", err
 		}
-		return kept, syncDir(m.dir)
+		return kept, durable.Sync(m.dir)
 	}
 	if err == nil {
-		err = syncDir(m.dir)
+		err = durable.Sync(m.dir)
 	}
 	if err != nil {
 		return "", err
@@ -73,17 +72,7 @@ func (m *move) change() (kept string, err error) {
 	if err := os.Rename(m.next, kept); err != nil {
 		return "", err
 	}
-	return kept, syncDir(m.dir)
-}
-
-// writeSynced writes a file durably.
-func writeSynced(path string, b []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	return errors.Join(err, f.Sync(), f.Close())
+	return kept, durable.Sync(m.dir)
 }
 
 // leftover is what settle found.
@@ -147,7 +136,7 @@ func settle(ctx context.Context, dir string, log *slog.Logger) (found leftover, 
 			return found, err
 		}
 	}
-	return found, errors.Join(syncDir(dir), os.RemoveAll(in), syncDir(dir))
+	return found, errors.Join(durable.Sync(dir), os.RemoveAll(in), durable.Sync(dir))
 }
 
 // programs lists what an upgrade starts directly or indirectly. Some are started through sh.

@@ -32,7 +32,7 @@ func socketPath(dir string) string {
 	if len(run)+len("/.s.PGSQL.")+len(port) <= socketLimit {
 		return run
 	}
-	sum := sha256.Sum256([]byte(dir + "\x00" + strconv.Itoa(os.Geteuid())))
+	sum := sha256.Sum256([]byte(dir + "\x00" + strconv.Itoa(Owner(dir).UID)))
 	return fmt.Sprintf("/tmp/edigw-%x", sum[:8])
 }
 

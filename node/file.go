@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,10 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // maxSlots is the number of gateways that can share a data directory.
@@ -18,7 +23,7 @@ const maxSlots = 16
 
 // lockSlot locks the first free slot in the directory. The operating system releases the lock however the process ends.
 func lockSlot(dir string) (*os.File, int, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := durable.MkdirAll(dir, 0o700); err != nil {
 		return nil, 0, err
 	}
 	for slot := range maxSlots {
@@ -79,23 +84,37 @@ func readCheckpoint(file string) (c checkpoint, err error) {
 }
 
 // writeCheckpoint replaces the file atomically, so that a power failure leaves either the old or the new checkpoint.
-func writeCheckpoint(file string, c checkpoint) (err error) {
+func writeCheckpoint(file string, c checkpoint) error {
 	text, err := json.Marshal(c)
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(file+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	draft, err := os.OpenFile(file+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600) // a crash leaves at most one
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(append(text, '\n'))
-	if err == nil {
-		err = f.Sync()
+	return durable.Replace(file, draft, append(text, '\n'))
+}
+
+// HasLatestCheckpoint reports whether a database has the latest checkpoint in dir. Only the database of the gateway that
+// is writing the checkpoints does; a copy falls behind within seconds. A standby may lag.
+func HasLatestCheckpoint(ctx context.Context, pool *pgxpool.Pool, dir string) (has bool, err error) {
+	names, err := otherCheckpoints(dir, uuid.Nil)
+	if err != nil {
+		return false, err
 	}
-	if err := errors.Join(err, f.Close()); err != nil {
-		return err
+	var latest checkpoint
+	for _, name := range names {
+		if c, err := readCheckpoint(filepath.Join(dir, name)); err == nil && c.MarkedAt.After(latest.MarkedAt) {
+			latest = c
+		}
 	}
-	return os.Rename(file+".new", file)
+	err = pool.QueryRow(ctx, `select exists (select from node where node_id = $1 and (number >= $2 or pg_is_in_recovery()))`,
+		latest.Node, latest.Number).Scan(&has)
+	if failed, ok := errors.AsType[*pgconn.PgError](err); ok && failed.Code == "42P01" { // undefined_table
+		return false, nil
+	}
+	return has, err
 }
 
 var errNoFreeSlot = errors.New("this data directory is already used by 16 gateways: use a separate directory for this gateway")

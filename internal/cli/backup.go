@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"os"
+	"time"
 
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/cli/backup"
@@ -13,7 +14,9 @@ import (
 
 // backupCommand copies the embedded PostgreSQL while it runs.
 type backupCommand struct {
-	Dir string `arg:"" help:"Backup directory. If it already exists, it must be empty."`
+	Dir   string        `arg:"" help:"Backup directory. Without --keep, it must be new or empty."`
+	Keep  *int          `placeholder:"N" help:"For scheduled backups: write to a new subdirectory of DIR, point DIR/latest at it, and then delete all but the newest N backups. The work queue reports when such backups stop."`
+	Every time.Duration `default:"24h" placeholder:"TIME" help:"With --keep: the interval of the schedule. The work queue reports when no backup has finished for one and a half intervals."`
 	server.DatabaseConfig
 }
 
@@ -21,19 +24,36 @@ var errExternalServer = usage.Errorf("backup and restore work only with the embe
 	"an external server, use pg_dump or pg_basebackup (see docs/operations/backup.md)")
 
 func (c *backupCommand) Run(a *app) error {
-	if c.DatabaseURL != "" {
-		return errExternalServer
+	if c.Keep != nil && *c.Keep < 1 {
+		return usage.Errorf("--keep must be at least 1, not %d", *c.Keep)
 	}
-	m, err := backup.Create(a.ctx, a.grammar.DataDir, c.Dir, a.programVersion(), c.DatabaseConfig, a.logger("text", "warn"))
+	if c.Every <= 0 {
+		return usage.Errorf("--every must be a positive duration such as 24h, not %s", c.Every)
+	}
+	if err := a.requireEmbedded(c.DatabaseConfig, errExternalServer); err != nil {
+		return err
+	}
+	m, dir, err := c.create(a)
 	if err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(a.stdout, "Backed up to %s and verified (schema version %d, %d MB). The backup contains "+
-		"everything acknowledged before %s.\n", c.Dir, m.Schema, m.Bytes>>20, display.Time(m.BegunAt))
-	if _, absent := os.Stat(embeddedpg.MasterKeyFile(c.Dir)); absent == nil {
+		"everything acknowledged before %s.\n", dir, m.Schema, m.Bytes>>20, display.Time(m.BegunAt))
+	if _, absent := os.Stat(embeddedpg.MasterKeyFile(dir)); absent == nil {
 		a.progress("The backup includes the generated master key; protect it as you would a private key.")
 	}
 	return err
+}
+
+// create takes the backup and returns its directory.
+func (c *backupCommand) create(a *app) (backup.Metadata, string, error) {
+	log := a.logger("text", "warn")
+	if c.Keep != nil {
+		schedule := backup.Schedule{Keep: *c.Keep, Every: c.Every}
+		return backup.CreateScheduled(a.ctx, a.grammar.DataDir, c.Dir, a.programVersion(), schedule, log)
+	}
+	m, err := backup.Create(a.ctx, a.grammar.DataDir, c.Dir, a.programVersion(), log)
+	return m, c.Dir, err
 }
 
 // restoreCommand replaces the embedded PostgreSQL with a backup.
@@ -43,8 +63,8 @@ type restoreCommand struct {
 }
 
 func (c *restoreCommand) Run(a *app) error {
-	if c.DatabaseURL != "" {
-		return errExternalServer
+	if err := a.requireEmbedded(c.DatabaseConfig, errExternalServer); err != nil {
+		return err
 	}
 	m, previous, err := backup.Restore(a.ctx, a.grammar.DataDir, c.Dir, a.logger("text", "warn"))
 	if err != nil {

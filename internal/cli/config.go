@@ -33,6 +33,9 @@ type setting struct {
 
 // Run prints the effective settings, even if some are invalid.
 func (c *configShow) Run(a *app) error {
+	if err := a.known.unreadable; err != nil {
+		return err
+	}
 	list := a.origins()
 	if c.Output == "json" {
 		return a.json(struct {
@@ -117,6 +120,9 @@ type configCheck struct {
 
 // Run performs the checks that need no database; doctor performs the rest. A failed check is a finding.
 func (c *configCheck) Run(a *app) error {
+	if err := a.known.unreadable; err != nil {
+		return err
+	}
 	d := &doctor.Report{}
 	if a.known.keys != nil {
 		d.Pass("file", "%s", a.known.file)

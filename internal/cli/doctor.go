@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"io"
 
 	"github.com/edigw/edigw/internal/cli/doctor"
@@ -15,7 +16,12 @@ type doctorCommand struct {
 }
 
 func (c *doctorCommand) Run(a *app) error {
+	if err := a.known.unreadable; err != nil {
+		return err
+	}
+	unknown := cmp.Or(a.findDatabase(&c.DatabaseConfig), a.findMasterKey(&c.MasterKeyConfig))
 	o := doctor.Options{
+		DatabaseErr:  unknown,
 		ListenConfig: c.ListenConfig, DatabaseConfig: c.DatabaseConfig, MasterKeyConfig: c.MasterKeyConfig,
 		DataDir: a.grammar.DataDir, Version: a.programVersion(), Log: a.logger("text", "warn"), Secrets: a.exposedSecrets(),
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/json"
@@ -52,6 +53,9 @@ type keyRef struct {
 
 // with opens the key store and calls do.
 func (f keyFlags) with(a *app, do func(s *keys.Store) error) (err error) {
+	if err := cmp.Or(a.findDatabase(&f.DatabaseConfig), a.findMasterKey(&f.MasterKeyConfig)); err != nil {
+		return err
+	}
 	master, err := f.Master(a.grammar.DataDir, f.DatabaseConfig)
 	if err != nil {
 		return err

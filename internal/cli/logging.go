@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"fmt"
+	"io"
 	"log/slog"
 )
 
@@ -17,8 +19,28 @@ func (a *app) logger(format, level string) *slog.Logger {
 		least = slog.LevelInfo // unreachable: kong validates the level
 	}
 	o := &slog.HandlerOptions{Level: least}
-	if format == "json" {
-		return slog.New(slog.NewJSONHandler(a.stderr, o))
+	handlerFor := func(w io.Writer) slog.Handler {
+		if format == "json" {
+			return slog.NewJSONHandler(w, o)
+		}
+		return slog.NewTextHandler(w, o)
 	}
-	return slog.New(slog.NewTextHandler(a.stderr, o))
+	if !a.toJournal() {
+		return slog.New(handlerFor(a.stderr))
+	}
+	out := &journalWriter{to: a.stderr}
+	return slog.New(journalHandler{handlerFor(out), out})
+}
+
+// reportExit prints the error that ends a command.
+func (a *app) reportExit(err error) {
+	if a.exitLog != nil {
+		a.exitLog.Error("the gateway is exiting", "error", err)
+		return
+	}
+	w := a.stderr
+	if a.toJournal() {
+		w = &journalWriter{to: w, level: slog.LevelError}
+	}
+	fmt.Fprintf(w, "edigw: %v\n", err)
 }

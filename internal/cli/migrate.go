@@ -25,7 +25,7 @@ type migrateSchema struct {
 // Run applies migrations and lists them. With --status, a pending migration is a finding.
 func (c *migrateSchema) Run(a *app) (err error) {
 	log := a.logger("text", "info")
-	db, err := server.OpenDatabase(a.ctx, a.grammar.DataDir, c.DatabaseConfig, a.logger("text", "warn"))
+	db, err := a.openDatabase(c.DatabaseConfig)
 	if err != nil {
 		return err
 	}

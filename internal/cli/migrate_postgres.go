@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/cli/backup"
+	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/server/faults"
 )
@@ -18,6 +19,10 @@ type migratePostgres struct {
 
 // Run upgrades the cluster and prints each step.
 func (c *migratePostgres) Run(a *app) error {
+	external := usage.Errorf("the gateway uses an external PostgreSQL server; to upgrade it, run pg_upgrade on that server")
+	if err := a.requireEmbedded(server.DatabaseConfig{}, external); err != nil {
+		return err
+	}
 	dir := server.EmbeddedDir(a.grammar.DataDir)
 	enabled := false
 	moved, err := embeddedpg.Move(a.ctx, embeddedpg.MoveOptions{

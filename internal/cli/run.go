@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"strings"
 
@@ -28,6 +29,8 @@ type app struct {
 	environ func() []string // may be nil
 	parsed  *kong.Context   // the parsed command line
 	known   *settings       // environment and file
+	root    string          // prefix of the system's paths, such as /etc/edigw; set only by tests
+	exitLog *slog.Logger    // if set, it gets the command's error instead of stderr
 }
 
 // Exit codes.
@@ -79,7 +82,7 @@ func (a *app) execute(args []string) int {
 		code = exitUsage
 	}
 	if e == nil || e.err != nil {
-		fmt.Fprintf(a.stderr, "edigw: %v\n", err)
+		a.reportExit(err)
 	}
 	return code
 }

@@ -21,13 +21,19 @@ type serveCommand struct {
 
 // Run serves until the context is cancelled or the server fails. SIGHUP reloads certificates, partners and keys.
 func (c *serveCommand) Run(a *app) (err error) {
+	log := a.logger(c.LogFormat, c.LogLevel)
+	if c.LogFormat == "json" || a.toJournal() {
+		a.exitLog = log
+	}
+	if err := a.known.unreadable; err != nil {
+		return err
+	}
 	if c.DrainDelay < 0 {
 		return usage.Errorf("--drain-delay %s is negative; use a duration such as 10s, or 0s for no delay", c.DrainDelay)
 	}
 	if c.Sockets, err = server.ActivatedSockets(); err != nil {
 		return err
 	}
-	log := a.logger(c.LogFormat, c.LogLevel)
 	s, err := a.startServer(c.Config, log)
 	if err != nil {
 		return err
@@ -83,6 +89,9 @@ func (a *app) startServer(c server.Config, log *slog.Logger) (_ *server.Server, 
 	c.DataDir, c.Version, c.Settings, c.LookupEnv, c.Log = a.grammar.DataDir, a.programVersion(), a.effectiveSettings, a.env, log
 	c.DatabaseURLFile, _ = a.env("EDIGW_DATABASE_URL_FILE")
 	c.OpenTracing = a.openTracing
+	if err := c.CheckDataDir(); err != nil {
+		return nil, err
+	}
 	for _, problem := range a.exposedSecrets() {
 		log.Warn("a secret is readable by other users", "what", problem.String())
 	}

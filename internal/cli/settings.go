@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -20,9 +19,6 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// defaultConfig is read if it exists and no other file is specified.
-const defaultConfig = "/etc/edigw/edigw.yaml"
-
 // settings resolves the flags tagged `setting` from the environment and the configuration file. The command line
 // overrides the environment, which overrides the file. A flag tagged `secret` can also be read from the file named by
 // EDIGW_<NAME>_FILE.
@@ -30,6 +26,9 @@ type settings struct {
 	env  func(string) (string, bool)
 	file string
 	keys map[string]any // from the file
+
+	// unreadable is set if this user may not read the default file. Only commands that depend on it fail.
+	unreadable error
 }
 
 // settings reads the file named by --config or EDIGW_CONFIG. kong needs it before parsing, so the arguments are
@@ -49,10 +48,15 @@ func (a *app) settings(args []string) (*settings, error) {
 		}
 	}
 	if !named {
-		s.file = defaultConfig
+		s.file = a.root + defaultConfig
 	}
 	text, err := os.ReadFile(s.file)
 	if errors.Is(err, fs.ErrNotExist) && !named {
+		return s, nil
+	}
+	if errors.Is(err, fs.ErrPermission) && !named {
+		s.unreadable = usage.Errorf("read the configuration file: %w; run this command as root or as the gateway's user, "+
+			"or specify another file with --config", err)
 		return s, nil
 	}
 	if err != nil {
@@ -217,18 +221,4 @@ func helpOf(v *kong.Value) string {
 		name += ", $" + environmentOf(v.Flag) + "_FILE"
 	}
 	return help + " (" + name + ")"
-}
-
-// defaultDataDir returns the default for --data-dir.
-func (a *app) defaultDataDir() string {
-	if os.Geteuid() == 0 {
-		return "/var/lib/edigw"
-	}
-	if dir, ok := a.env("XDG_DATA_HOME"); ok && filepath.IsAbs(dir) {
-		return filepath.Join(dir, "edigw")
-	}
-	if home, ok := a.env("HOME"); ok && home != "" {
-		return filepath.Join(home, ".local", "share", "edigw")
-	}
-	return "edigw-data"
 }

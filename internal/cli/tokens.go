@@ -93,7 +93,7 @@ func (c *tokensCreate) direct(a *app) (bool, error) {
 }
 
 func (c *tokensCreate) first(a *app, expires time.Time) (err error) {
-	db, err := server.OpenDatabase(a.ctx, a.grammar.DataDir, c.DatabaseConfig, a.logger("text", "warn"))
+	db, err := a.openDatabase(c.DatabaseConfig)
 	if err != nil {
 		return err
 	}

@@ -61,6 +61,7 @@ type Database struct {
 	// SubscribersReady lets Migrate change tables that are published for logical replication.
 	SubscribersReady bool
 
+	embedded     embeddedpg.Options // how to start the embedded server
 	allowStandby bool
 	urlFile      string
 	workLease    time.Duration // 0 means defaultHostTimeout
@@ -71,13 +72,14 @@ type Database struct {
 // node returns this gateway's ID.
 func (db *Database) node() uuid.UUID { return db.mark.Load().ID() }
 
-// OpenExclusiveDatabase is like [OpenDatabase], but requires a primary, and fails if another process runs the embedded
-// server. A gateway must not depend on a server that stops with that process.
+// OpenExclusiveDatabase is like [OpenDatabase], but is for a gateway. It creates the embedded database if necessary and
+// requires a primary. It fails if another process runs the embedded server, which would stop with that process.
 func OpenExclusiveDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
 	return openExclusive(ctx, &Database{}, dataDir, f, log)
 }
 
 func openExclusive(ctx context.Context, db *Database, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
+	db.embedded.Preempts = true
 	db, err := openDatabase(ctx, db, dataDir, f, log)
 	if err != nil || db.Joined == nil {
 		return db, err
@@ -91,9 +93,15 @@ func openExclusive(ctx context.Context, db *Database, dataDir string, f Database
 func EmbeddedDir(dataDir string) string { return filepath.Join(dataDir, "postgres") }
 
 // OpenDatabase connects to the configured server. Without a URL it starts the embedded server in dataDir, or connects
-// to it if another process already runs it. If no host is writable, it accepts a standby.
+// to it if another process already runs it. It never creates a database. If no host is writable, it accepts a standby.
 func OpenDatabase(ctx context.Context, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
-	return openDatabase(ctx, &Database{allowStandby: true}, dataDir, f, log)
+	return openDatabase(ctx, &Database{allowStandby: true, embedded: embeddedpg.Options{Existing: true}}, dataDir, f, log)
+}
+
+// BorrowDatabase is like [OpenDatabase] for the embedded server. If it starts the server, the caller must close the
+// database as soon as Embedded.Wanted reports that a gateway is waiting for it.
+func BorrowDatabase(ctx context.Context, dataDir string, log *slog.Logger) (*Database, error) {
+	return openDatabase(ctx, &Database{embedded: embeddedpg.Options{Existing: true, Yields: true}}, dataDir, DatabaseConfig{}, log)
 }
 
 func openDatabase(ctx context.Context, db *Database, dataDir string, f DatabaseConfig, log *slog.Logger) (*Database, error) {
@@ -101,7 +109,8 @@ func openDatabase(ctx context.Context, db *Database, dataDir string, f DatabaseC
 	url := f.DatabaseURL
 	if url == "" {
 		dir := EmbeddedDir(dataDir)
-		server, err := embeddedpg.Start(ctx, embeddedpg.Options{DataDir: dir, Log: log})
+		db.embedded.DataDir, db.embedded.Log = dir, log
+		server, err := embeddedpg.Start(ctx, db.embedded)
 		var inUse *embeddedpg.InUseError
 		switch {
 		case errors.As(err, &inUse):
@@ -109,6 +118,9 @@ func openDatabase(ctx context.Context, db *Database, dataDir string, f DatabaseC
 				return nil, err
 			}
 			db.Joined = inUse
+		case errors.Is(err, embeddedpg.ErrNoCluster):
+			return nil, fmt.Errorf("%w; set --data-dir to the gateway's data directory, or EDIGW_DATABASE_URL_FILE if the gateway "+
+				"uses an external database. In a new installation, run `edigw serve` first", err)
 		case err != nil:
 			return nil, err
 		default:

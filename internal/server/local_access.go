@@ -13,7 +13,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/google/uuid"
@@ -21,6 +20,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
@@ -40,8 +40,12 @@ type localToken struct {
 	id    uuid.UUID
 }
 
-// writeLocalAccess writes the addresses and an administrator token to api.json for the local command line.
+// writeLocalAccess writes the addresses and an administrator token to api.json, and the [DatabaseUse], for the local
+// command line.
 func (s *Server) writeLocalAccess(ctx context.Context) error {
+	if err := s.recordDatabase(); err != nil {
+		return err
+	}
 	s.Access.URL, s.Access.Ingress = reachable(s.Access.URL), reachable(s.Access.Ingress)
 	err := s.storeLocalToken(ctx)
 	s.Access.Token = s.token.plain
@@ -70,7 +74,7 @@ func (s *Server) storeLocalToken(ctx context.Context) error {
 	access := s.Access
 	access.Token = plain
 	switch err := WritePrivateJSON(client.LocalAccessFile(dir), access); {
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT): // the gateway can still receive, and report the disk
+	case isDiskFull(err): // the gateway can still receive, and report the disk
 		s.log.Error("the data directory is full; local commands may need --api and a token", "err", err)
 	case err != nil:
 		return fmt.Errorf("write the local access file: %w", err)
@@ -99,7 +103,7 @@ func localLabel(dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	file := filepath.Join(dir, "folder")
+	file := dataDirIDFile(dir)
 	number, err := readDataDirID(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		b := make([]byte, 8)
@@ -117,6 +121,8 @@ func localLabel(dir string) (string, error) {
 	}
 	return fmt.Sprintf("command line of %s, %s", display.Printable(host), number), nil
 }
+
+func dataDirIDFile(dir string) string { return filepath.Join(dir, "folder") }
 
 func readDataDirID(file string) (string, error) {
 	b, err := os.ReadFile(file)
@@ -191,21 +197,8 @@ func WritePrivateJSON(path string, v any) error {
 }
 
 func writePrivateFile(path string, text []byte) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+	if err := durable.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".api-*") // mode 0600
-	if err != nil {
-		return err
-	}
-	if _, err = f.Write(text); err == nil {
-		err = f.Sync() // otherwise a power failure could leave an empty file
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return nil
+	return durable.WriteFile(path, text)
 }

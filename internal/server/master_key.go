@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -86,14 +85,6 @@ func (s *Server) generateMasterKey(ctx context.Context, file string) error {
 		return err
 	}
 	if err := writePrivateFile(file, []byte(base64.StdEncoding.EncodeToString(key)+"\n")); err != nil {
-		return err
-	}
-	dir, err := os.Open(filepath.Dir(file))
-	if err != nil {
-		return err
-	}
-	// The file name must be durable before any commit depends on the key.
-	if err := errors.Join(dir.Sync(), dir.Close()); err != nil {
 		return err
 	}
 	s.log.Info("generated a master key; `edigw database backup` includes it", "file", file)

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -17,6 +18,8 @@ import (
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/durable"
+	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
@@ -42,20 +45,45 @@ func (m Metadata) RecoveryPoint() string {
 
 const metadataFile = "backup.json"
 
-// Create copies the database of dataDir to dir and verifies the copy. The gateway may be running.
-func Create(ctx context.Context, dataDir, dir, version string, c server.DatabaseConfig, log *slog.Logger) (m Metadata, err error) {
-	home := server.EmbeddedDir(dataDir)
-	if _, err := embeddedpg.URL(home); err != nil {
-		return m, fmt.Errorf("%w; set --data-dir to the gateway's data directory", err)
-	}
-	db, err := server.OpenDatabase(ctx, dataDir, c, log)
+// Create copies the database of dataDir to dir and verifies the copy. The gateway may be running. If it is not, and
+// starts meanwhile, Create fails with [ErrGatewayStarting]. The backup belongs to the gateway's user.
+func Create(ctx context.Context, dataDir, dir, version string, log *slog.Logger) (m Metadata, err error) {
+	db, err := server.BorrowDatabase(ctx, dataDir, log)
 	if err != nil {
 		return m, err
 	}
 	defer func() { err = errors.Join(err, db.Close(ctx)) }()
+	copying, cancel := context.WithCancelCause(ctx)
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	defer cancel(nil)
+	if db.Embedded != nil {
+		watcher.Go(func() {
+			periodic.Run(copying, 50*time.Millisecond, func() {
+				if db.Embedded.Wanted() {
+					cancel(ErrGatewayStarting)
+				}
+			})
+		})
+	}
+	m, err = copyDatabase(copying, db, server.EmbeddedDir(dataDir), dir, version)
+	if err != nil && errors.Is(context.Cause(copying), ErrGatewayStarting) {
+		return m, ErrGatewayStarting
+	}
+	return m, err
+}
+
+// ErrGatewayStarting reports that a backup gave the database back to a gateway.
+var ErrGatewayStarting = errors.New("the backup was abandoned because the gateway is starting; repeat it now that the gateway runs")
+
+func copyDatabase(ctx context.Context, db *server.Database, home, dir, version string) (m Metadata, err error) {
 	m.Program = version
 	if m.Schema, _, err = migrations.Version(ctx, db.Pool); err != nil {
 		return m, err
+	}
+	if m.Schema == 0 {
+		return m, fmt.Errorf("the database in %s has no schema, so no gateway has used it; nothing was backed up: "+
+			"set --data-dir to the gateway's data directory", home)
 	}
 	if m.BegunAt, err = databaseTime(ctx, db); err != nil {
 		return m, err
@@ -72,7 +100,10 @@ func Create(ctx context.Context, dataDir, dir, version string, c server.Database
 	if m.Bytes, err = bytesIn(filepath.Join(dir, "data")); err != nil {
 		return m, err
 	}
-	return m, server.WritePrivateJSON(filepath.Join(dir, metadataFile), m)
+	if err := server.WritePrivateJSON(filepath.Join(dir, metadataFile), m); err != nil {
+		return m, err
+	}
+	return m, embeddedpg.Owner(home).GiveAll(dir)
 }
 
 func databaseTime(ctx context.Context, db *server.Database) (now time.Time, err error) {
@@ -93,8 +124,11 @@ func Restore(ctx context.Context, dataDir, dir string, log *slog.Logger) (m Meta
 	if err := json.Unmarshal(text, &m); err != nil {
 		return m, "", fmt.Errorf("%s: %w; nothing was changed", filepath.Join(dir, metadataFile), err)
 	}
+	if m.Schema == 0 {
+		return m, "", fmt.Errorf("%s is a backup of an empty database, which no gateway had used; nothing was changed: choose another backup", dir)
+	}
 	home := server.EmbeddedDir(dataDir)
-	if err := os.MkdirAll(dataDir, 0o755); err != nil {
+	if err := durable.MkdirAll(dataDir, 0o755); err != nil {
 		return m, "", err
 	}
 	if err := checkFreeSpace(home, filepath.Join(dir, "data")); err != nil {

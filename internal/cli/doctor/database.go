@@ -6,19 +6,24 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
 )
 
-func (d *doctor) database(ctx context.Context) {
+// database checks the configured database, which must be the gateway's if one is running.
+func (d *doctor) database(ctx context.Context, running bool) {
+	if d.DatabaseErr != nil {
+		d.Fail("database", "", "%v", d.DatabaseErr)
+		return
+	}
 	if d.DatabaseURL == "" {
 		bin, err := embeddedpg.Bin()
 		if err != nil {
@@ -26,8 +31,9 @@ func (d *doctor) database(ctx context.Context) {
 			return
 		}
 		d.Pass("PostgreSQL", "binaries in %s", bin)
-		if _, err := os.Stat(filepath.Join(server.EmbeddedDir(d.DataDir), "data", "PG_VERSION")); errors.Is(err,
-			fs.ErrNotExist) {
+		_, err = os.Stat(client.LocalAccessFile(d.DataDir))
+		neverServed := errors.Is(err, fs.ErrNotExist)
+		if neverServed && !embeddedpg.HasCluster(server.EmbeddedDir(d.DataDir)) {
 			d.Pass("database", "no database in %s yet; `edigw serve` creates it", server.EmbeddedDir(d.DataDir))
 			return
 		}
@@ -37,10 +43,24 @@ func (d *doctor) database(ctx context.Context) {
 		d.Fail("database", "", "%v", err)
 		return
 	}
-	d.databaseState(ctx, db)
+	if !running || d.isGatewaysDatabase(ctx, db) {
+		d.databaseState(ctx, db)
+	}
 	if err := db.Close(ctx); err != nil {
 		d.Fail("database", "check the PostgreSQL log", "stop: %v", err)
 	}
+}
+
+func (d *doctor) isGatewaysDatabase(ctx context.Context, db *server.Database) bool {
+	same, err := db.IsGatewaysDatabase(ctx, d.DataDir)
+	switch {
+	case err != nil:
+		d.Fail("database", "try again", "%v", err)
+	case !same:
+		d.Fail("database", "give this command the gateway's database URL; to check another database, also set another --data-dir",
+			"this is not the database of the gateway that is running in %s", d.DataDir)
+	}
+	return same
 }
 
 // databaseState runs the checks that need a database connection.

@@ -27,6 +27,8 @@ type Options struct {
 	Version string
 	Log     *slog.Logger // for the embedded PostgreSQL
 
+	// DatabaseErr says why the gateway's database cannot be addressed. It is usually nil.
+	DatabaseErr error
 	// Unset lists the keys of the settings that have their default value.
 	Unset []string
 	// Secrets lists the files that hold a secret and that other users can access.
@@ -55,9 +57,10 @@ func Run(ctx context.Context, o Options) Report {
 	d.Pass("program", "%s", o.Version)
 	d.dataDir()
 	d.setAsideDatabases()
-	d.listeners(ctx, o.ListenConfig)
+	gateway, running := server.RunningGateway(ctx, o.DataDir)
+	d.listeners(o.ListenConfig, gateway)
 	d.CheckExposure(o.ListenConfig, o.Secrets)
-	d.database(ctx)
+	d.database(ctx, running)
 	return d.Report
 }
 

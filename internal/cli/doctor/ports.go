@@ -1,11 +1,9 @@
 package doctor
 
 import (
-	"context"
 	"net"
 	"net/url"
 	"slices"
-	"time"
 
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/server"
@@ -13,8 +11,7 @@ import (
 
 // listeners checks that each listen address is free or belongs to the gateway of this data directory. For an address
 // that is not configured here, it reports the running gateway's, which may come from its flags or from systemd.
-func (d *doctor) listeners(ctx context.Context, f server.ListenConfig) {
-	gateway := d.runningGateway(ctx)
+func (d *doctor) listeners(f server.ListenConfig, gateway client.LocalAccess) {
 	for _, l := range []struct{ what, key, flag, address, active string }{
 		{"ingress port", "listen", "--listen", f.Listen, hostOf(gateway.Ingress)},
 		{"operations port", "ops_listen", "--ops-listen", f.OpsListen, hostOf(gateway.URL)},
@@ -36,20 +33,6 @@ func (d *doctor) listeners(ctx context.Context, f server.ListenConfig) {
 		}
 		d.Pass(l.what, "%s is free", l.address)
 	}
-}
-
-// runningGateway returns the addresses of the gateway for this data directory, or nothing if it does not respond.
-func (d *doctor) runningGateway(ctx context.Context) client.LocalAccess {
-	at, err := client.ReadLocalAccess(d.DataDir)
-	if err != nil {
-		return client.LocalAccess{}
-	}
-	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
-	defer cancel()
-	if _, err := client.Health(ctx, at, "/livez"); err != nil {
-		return client.LocalAccess{}
-	}
-	return at
 }
 
 // hostOf returns the host and port of a URL, or "" if it is invalid.

@@ -1,0 +1,145 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/platform/backupstate"
+	"github.com/edigw/edigw/internal/platform/durable"
+	"github.com/edigw/edigw/internal/platform/owner"
+	"github.com/edigw/edigw/internal/server"
+)
+
+// Schedule describes a series of backups in one directory.
+type Schedule struct {
+	Keep  int           // at least 1
+	Every time.Duration // the interval at which the gateway expects them
+}
+
+// The entries of a series' directory. Others are never touched.
+const (
+	nameLayout = "2006-01-02T150405Z" // a complete backup, by the time of its start
+	unfinished = ".unfinished"        // a backup that is being written or deleted
+	latest     = "latest"             // a link to the newest backup
+)
+
+// CreateScheduled is like [Create], but adds the backup to a series in dir, and returns its path. It deletes the oldest
+// backups only when the new one is on disk. The gateway reports when the series stops.
+func CreateScheduled(ctx context.Context, dataDir, dir, version string, s Schedule, log *slog.Logger) (m Metadata, path string, err error) {
+	state, err := backupstate.Read(dataDir)
+	if err != nil {
+		log.Warn("replacing the unreadable record of scheduled backups", "error", err)
+	}
+	state.Begin(time.Now(), s.Every)
+	// The attempt is recorded first, in case it is killed. Even on a full disk, the backup itself goes ahead.
+	_ = state.Write(dataDir)
+	path, err = addToSeries(dir, s.Keep, embeddedpg.Owner(server.EmbeddedDir(dataDir)), time.Now(), func(draft string) (err error) {
+		m, err = Create(ctx, dataDir, draft, version, log)
+		return err
+	})
+	state.End(time.Now(), err)
+	if unrecorded := state.Write(dataDir); err == nil && unrecorded != nil {
+		err = fmt.Errorf("the backup in %s is complete, but could not be recorded: %w", path, unrecorded)
+	}
+	return m, path, err
+}
+
+// addToSeries calls create to write a backup, gives it its name, and deletes all but the newest keep backups.
+func addToSeries(dir string, keep int, user owner.User, now time.Time, create func(draft string) error) (path string, err error) {
+	lock, err := lockSeries(dir, user)
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, lock.Close()) }()
+	draft := filepath.Join(dir, unfinished)
+	if err := os.RemoveAll(draft); err != nil {
+		return "", fmt.Errorf("remove an interrupted backup: %w", err)
+	}
+	if err := create(draft); err != nil {
+		return "", errors.Join(err, os.RemoveAll(draft))
+	}
+	older, err := listSeries(dir)
+	if err != nil {
+		return "", err
+	}
+	for slices.Contains(older, now.UTC().Format(nameLayout)) {
+		now = now.Add(time.Second)
+	}
+	name := now.UTC().Format(nameLayout)
+	if err := os.Rename(draft, filepath.Join(dir, name)); err != nil {
+		return "", err
+	}
+	if err := linkLatest(dir, name, user); err != nil {
+		return "", err
+	}
+	for _, old := range older[:max(0, len(older)-(keep-1))] {
+		// After the rename, an interruption cannot leave half a backup under the name of a complete one.
+		if err := os.Rename(filepath.Join(dir, old), draft); err != nil {
+			return "", err
+		}
+		if err := os.RemoveAll(draft); err != nil {
+			return "", err
+		}
+	}
+	return filepath.Join(dir, name), nil
+}
+
+// lockSeries creates dir for user if necessary, and locks it.
+func lockSeries(dir string, user owner.User) (*os.File, error) {
+	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
+		if err := durable.MkdirAll(filepath.Dir(filepath.Clean(dir)), 0o755); err != nil {
+			return nil, err
+		}
+		if err := durable.MkdirAll(dir, 0o700); err != nil {
+			return nil, err
+		}
+		if err := user.Give(dir); err != nil {
+			return nil, err
+		}
+	}
+	f, err := os.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	// Some network file systems cannot lock a directory. That must not prevent backups.
+	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
+		return nil, errors.Join(fmt.Errorf("another backup is being written to %s; wait until it has finished", dir), f.Close())
+	}
+	return f, nil
+}
+
+// listSeries returns the names of the backups in dir, oldest first.
+func listSeries(dir string) (names []string, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if _, err := time.Parse(nameLayout, e.Name()); err != nil || !e.IsDir() {
+			continue
+		}
+		if _, err := os.Stat(filepath.Join(dir, e.Name(), metadataFile)); err == nil {
+			names = append(names, e.Name())
+		}
+	}
+	return names, err
+}
+
+// linkLatest points the link latest at a backup, and syncs dir. A file system without links has no such link.
+func linkLatest(dir, name string, user owner.User) error {
+	draft := filepath.Join(dir, unfinished)
+	err := os.Symlink(name, draft)
+	switch {
+	case err == nil:
+		err = errors.Join(user.Give(draft), os.Rename(draft, filepath.Join(dir, latest)))
+	case errors.Is(err, errors.ErrUnsupported), errors.Is(err, syscall.EPERM):
+		err = nil
+	}
+	return errors.Join(err, durable.SyncNames(dir))
+}

@@ -1,0 +1,88 @@
+package backup
+
+import (
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/internal/platform/backupstate"
+	"github.com/edigw/edigw/internal/platform/owner"
+)
+
+func writeBackup(dir string) error {
+	return errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, metadataFile), nil, 0o600))
+}
+
+func TestSeriesKeepsTheNewestBackups(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := errors.Join(writeBackup(dir+"/by-hand"), writeBackup(dir+"/"+unfinished), os.Mkdir(dir+"/2020-01-01T000000Z", 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	failing := func(draft string) error { return errors.Join(writeBackup(draft), errors.New("disk full")) }
+	for _, step := range []struct {
+		name         string
+		day          int
+		create       func(string) error
+		want, latest string
+	}{
+		{"first", 5, writeBackup, "2027-01-05T020000Z", "2027-01-05T020000Z"},
+		{"second", 6, writeBackup, "2027-01-05T020000Z 2027-01-06T020000Z", "2027-01-06T020000Z"},
+		{"a failure deletes nothing", 7, failing, "2027-01-05T020000Z 2027-01-06T020000Z", "2027-01-06T020000Z"},
+		{"third", 8, writeBackup, "2027-01-06T020000Z 2027-01-08T020000Z", "2027-01-08T020000Z"},
+		{"the same second", 8, writeBackup, "2027-01-08T020000Z 2027-01-08T020001Z", "2027-01-08T020001Z"},
+		{"a clock that went back", 1, writeBackup, "2027-01-01T020000Z 2027-01-08T020001Z", "2027-01-01T020000Z"},
+	} {
+		_, err := addToSeries(dir, 2, owner.Current(), time.Date(2027, 1, step.day, 2, 0, 0, 0, time.UTC), step.create)
+		if (err != nil) != (step.day == 7) {
+			t.Fatalf("%s: %v", step.name, err)
+		}
+		entries, _ := os.ReadDir(dir)
+		var names []string
+		for _, e := range entries {
+			names = append(names, e.Name())
+		}
+		link, _ := os.Readlink(filepath.Join(dir, latest))
+		if got := strings.Join(names, " "); got != "2020-01-01T000000Z "+step.want+" by-hand latest" || link != step.latest {
+			t.Errorf("%s: got %s, with latest at %s", step.name, got, link)
+		}
+	}
+}
+
+func TestSeriesTakesOneBackupAtATime(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	_, err := addToSeries(dir, 1, owner.Current(), time.Now(), func(draft string) error {
+		if _, err := addToSeries(dir, 1, owner.Current(), time.Now(), writeBackup); err == nil {
+			t.Error("a second backup ran during the first")
+		}
+		return writeBackup(draft)
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+func TestScheduleThatNeverSucceedsBecomesOverdue(t *testing.T) {
+	t.Parallel()
+	data := t.TempDir()
+	var states [2]backupstate.State
+	for i := range states {
+		_, _, failure := CreateScheduled(t.Context(), data, t.TempDir(), "test", Schedule{Keep: 1, Every: 24 * time.Hour}, slog.Default())
+		var err error
+		if states[i], err = backupstate.Read(data); err != nil || failure == nil || states[i].Failure != failure.Error() {
+			t.Fatalf("got %+v, %v after the failure %v", states[i], err, failure)
+		}
+	}
+	first, s := states[0].Attempted, states[1]
+	if s.Overdue(first.Add(36*time.Hour)) || !s.Overdue(first.Add(36*time.Hour+1)) {
+		t.Errorf("the deadline is %s after a first attempt at %s", s.Deadline(), first)
+	}
+	if s.End(first.Add(48*time.Hour), nil); s.Overdue(first.Add(49*time.Hour)) || s.Failure != "" {
+		t.Errorf("after a success: %+v", s)
+	}
+}

@@ -1,0 +1,171 @@
+//go:build integration
+
+package cli
+
+import (
+	"encoding/base64"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/cli/backup"
+	"github.com/edigw/edigw/internal/platform/owner"
+	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/site"
+	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/pgtest"
+)
+
+// serve starts the gateway as the owner of the data directory, as systemd does.
+func (m machine) serve(env ...string) *site.Gateway {
+	m.Helper()
+	p := site.Program{Binary: m.root + "/edigw", DataDir: m.data, Env: env}
+	if !exists(p.Binary) { // the service's user may be unable to reach the shared one
+		m.write("/edigw", read(m.T, testkit.Binary(m.T)), 0o755)
+	}
+	cmd := p.ServeCommand()
+	cmd.Dir = m.data
+	if u := owner.Of(m.data); u.ServedByRoot() {
+		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(u.UID), Gid: uint32(u.GID)}}
+	}
+	g := &site.Gateway{Program: p, Process: site.Start(m.T, cmd)}
+	if !g.AwaitReady(m.T) {
+		m.Fatalf("the service did not start:\n%s", g.Log())
+	}
+	return g
+}
+
+// expectOwner checks that the service's user owns everything in the directories.
+func (m machine) expectOwner(dirs ...string) {
+	m.Helper()
+	for _, dir := range dirs {
+		m.check(filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+			if err == nil && owner.Of(path) != owner.Of(m.data) {
+				return errors.New(path + " belongs to " + owner.Of(path).String())
+			}
+			return err
+		}))
+	}
+}
+
+// seesDatabase checks the verdict of doctor on the database alone, because others depend on the machine.
+func (m machine) seesDatabase(want bool, args ...string) {
+	m.Helper()
+	r := m.run(append([]string{"doctor", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"}, args...)...)
+	if got := strings.Contains(r.out, "connected to PostgreSQL"); got != want || !want && r.code != exitFindings {
+		m.Errorf("doctor: want the database seen = %t, got exit %d:\n%s%s", want, r.code, r.out, r.stderr)
+	}
+}
+
+func TestRootAdministersTheServicesEmbeddedDatabase(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	m.check(os.Chmod(m.data, 0o700))
+	m.check(owner.User{UID: nobody, GID: nobody}.Give(m.data))
+	m.write(databaseURLCredential.source, "postgres:///unused?host="+m.root, 0o600) // the service does not load it
+	backups := m.root + "/var/backups/edigw"
+
+	g := m.serve()
+	m.seesDatabase(true)
+	m.expect(m.run("keys", "list"), exitOK, "")
+	m.expect(m.run("access", "users", "add", "before", "--role", "viewer"), exitOK, "")
+	m.expect(m.run("database", "backup", "--keep", "1", backups), exitOK, "verified")
+	m.expect(m.run("access", "users", "add", "after", "--role", "viewer"), exitOK, "")
+	g.Stop(t)
+
+	m.expect(m.run("database", "migrate", "--check-rollback"), exitOK, "")
+	if os.Geteuid() == 0 {
+		m.expect(m.run("serve"), exitUsage, "systemctl start edigw")
+	}
+	m.expect(m.run("database", "restore", backups+"/latest"), exitOK, "Restored")
+	m.expectOwner(m.data, backups)
+
+	m.serve()
+	if r := m.run("access", "users", "list"); !strings.Contains(r.out, "before") || strings.Contains(r.out, "after") {
+		t.Errorf("after the restore: %+v", r)
+	}
+}
+
+func TestCommandsUseTheServicesCredentials(t *testing.T) {
+	t.Parallel()
+	m := newMachine(t)
+	key := base64.StdEncoding.EncodeToString([]byte("0123456789abcdefghijklmnopqrstuv"))
+	var env []string
+	for c, value := range map[credential]string{databaseURLCredential: pgtest.URL(t), masterKeyCredential: key} {
+		m.write(c.source, value+"\n", 0o600)
+		m.write(c.loaded, value+"\n", 0o400)
+		env = append(env, c.variable+"="+m.root+c.loaded)
+	}
+	useTheDatabase := func(label string) {
+		t.Helper()
+		m.seesDatabase(true)
+		m.expect(m.run("database", "migrate", "--status"), exitOK, "")
+		m.expect(m.run("keys", "create", "north", label, "--algorithm", "x25519", "--for", "as4_decrypt", "--name", "north.example"), exitOK, "")
+		m.expect(m.run("database", "backup", m.root+"/backup"), exitUsage, "pg_dump")
+	}
+	g := m.serve(env...)
+	g.Run(t, "kind: Organisation\nid: north\n", "partners", "apply", "-f", "-")
+	useTheDatabase("running")
+	m.seesDatabase(false, "--database-url", pgtest.URL(t))
+	m.seesDatabase(false, "--database-url", pgtest.EmptyURL(t))
+
+	record := m.data + "/database.json" // release 0.9 writes none
+	m.check(os.Rename(record, record+".aside"))
+	useTheDatabase("upgrading")
+	m.check(os.RemoveAll(m.root + credentialsDir))
+	m.check(os.Rename(m.root+"/etc/edigw", m.root+"/etc/aside"))
+	m.seesDatabase(false)
+	m.expect(m.run("keys", "list"), exitUsage, "external database")
+	m.check(errors.Join(os.Rename(m.root+"/etc/aside", m.root+"/etc/edigw"), os.Rename(record+".aside", record)))
+
+	g.Stop(t)
+	useTheDatabase("stopped")
+	if exists(server.EmbeddedDir(m.data)) {
+		t.Error("a cluster was begun")
+	}
+}
+
+func TestBackupNeedsASchemaAndGivesWayToTheGateway(t *testing.T) {
+	m := newMachine(t)
+	log := slog.New(slog.DiscardHandler)
+	db, err := server.OpenExclusiveDatabase(t.Context(), m.data, server.DatabaseConfig{}, log)
+	m.check(err)
+	m.expect(m.run("database", "backup", m.root+"/empty"), exitFailed, "no schema")
+	if exists(m.root + "/empty") {
+		t.Error("the failed backup left a directory")
+	}
+	_, err = db.Pool.Exec(t.Context(), `create table goose_db_version as select 1::bigint as version_id`)
+	m.check(errors.Join(err, db.Close(t.Context())))
+
+	// A pg_basebackup that never ends, like that of a large database.
+	bin, err := embeddedpg.Bin()
+	m.check(err)
+	m.write("/bin/pg_basebackup", "#!/bin/sh\n: >"+m.root+"/copying\nsleep 3600\n", 0o755)
+	for _, program := range []string{"postgres", "initdb"} {
+		m.check(os.Symlink(filepath.Join(bin, program), filepath.Join(m.root, "bin", program)))
+	}
+	t.Setenv("EDIGW_PG_BIN", m.root+"/bin")
+	ended := make(chan error, 1)
+	go func() {
+		_, _, err := backup.CreateScheduled(t.Context(), m.data, m.root+"/backups", "test", backup.Schedule{Keep: 1, Every: time.Hour}, log)
+		ended <- err
+	}()
+	wait.Until(t, "the backup is copying", func() bool { return exists(m.root+"/copying") || len(ended) > 0 })
+	db, err = server.OpenExclusiveDatabase(t.Context(), m.data, server.DatabaseConfig{}, log)
+	m.check(err)
+	m.check(db.Close(t.Context()))
+	if err := <-ended; !errors.Is(err, backup.ErrGatewayStarting) {
+		t.Errorf("the backup ended with %v", err)
+	}
+	if left, _ := filepath.Glob(m.root + "/backups/*Z*"); len(left) > 0 {
+		t.Errorf("the backup left %v", left)
+	}
+}

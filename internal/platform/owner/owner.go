@@ -1,0 +1,71 @@
+// Package owner tells whom a file belongs to, so that root can act for the user who runs the gateway.
+package owner
+
+import (
+	"io/fs"
+	"os"
+	"os/user"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"syscall"
+)
+
+// User is an operating system user and a group.
+type User struct{ UID, GID int }
+
+// Current returns the effective user of the process.
+func Current() User { return User{os.Geteuid(), os.Getegid()} }
+
+// Of returns the owner of the first of the paths that can be examined, or the current user if there is none.
+func Of(paths ...string) User {
+	for _, path := range paths {
+		if info, err := os.Stat(path); err == nil {
+			st := info.Sys().(*syscall.Stat_t)
+			return User{int(st.Uid), int(st.Gid)}
+		}
+	}
+	return Current()
+}
+
+// String returns the user's name, or the ID if the user has no name.
+func (u User) String() string {
+	id := strconv.Itoa(u.UID)
+	if known, err := user.LookupId(id); err == nil {
+		return known.Username
+	}
+	return id
+}
+
+// ServedByRoot reports whether this process is root and u is another user.
+func (u User) ServedByRoot() bool { return os.Geteuid() == 0 && u.UID != 0 }
+
+// Give makes u the owner of a file that root has created for u. It does nothing unless [User.ServedByRoot].
+func (u User) Give(path string) error {
+	if !u.ServedByRoot() {
+		return nil
+	}
+	return os.Lchown(path, u.UID, u.GID)
+}
+
+// GiveAll is like [User.Give] for a directory and its contents. A directory comes after its contents, so that u cannot
+// replace a part of a path that is still needed.
+func (u User) GiveAll(dir string) error {
+	if !u.ServedByRoot() {
+		return nil
+	}
+	var paths []string
+	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		paths = append(paths, path)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, path := range slices.Backward(paths) {
+		if err := u.Give(path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
