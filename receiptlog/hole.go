@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // Hole is an interval in which acknowledgements were sent but could not be logged.
@@ -56,7 +58,9 @@ func (l *Log) saveHole() {
 		err = os.WriteFile(name, nil, 0o600)
 	}
 	if err == nil {
-		l.holeFile, l.holeUnsaved = name, false
+		l.holeFile = name
+		l.holeUnsaved = false
+		_ = durable.Sync(l.Dir) // the name is the whole record; the disk has failed already, and Append has said so
 	}
 }
 

@@ -30,6 +30,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/periodic"
 )
 
@@ -114,7 +115,7 @@ type Log struct {
 
 // Open creates the directory and deletes files beyond the age and size limits.
 func (l *Log) Open() error {
-	if err := os.MkdirAll(l.Dir, 0o700); err != nil {
+	if err := durable.MkdirAll(l.Dir, 0o700); err != nil {
 		return fmt.Errorf("open the receipt log: %w", err)
 	}
 	l.had = map[[24]byte]struct{}{}
@@ -221,8 +222,8 @@ func (l *Log) begin() error {
 	if err != nil {
 		return err
 	}
-	// Syncing a file does not make its name durable, nor that of a new directory.
-	if err := errors.Join(syncDir(l.Dir), syncDir(filepath.Dir(l.Dir))); err != nil {
+	// Syncing a file does not make its name durable.
+	if err := durable.Sync(l.Dir); err != nil {
 		l.Log.Warn("failed to sync the directory of the receipt log; a power failure may lose its newest file", "err", err)
 	}
 	const day = 24 * time.Hour

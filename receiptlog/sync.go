@@ -3,6 +3,8 @@ package receiptlog
 import (
 	"errors"
 	"os"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // Sync returns when the lines so far are on disk, even if another call has begun to sync them. If it fails, they count as
@@ -42,7 +44,7 @@ func (l *Log) end() error {
 	if l.file == nil {
 		return nil
 	}
-	err := errors.Join(l.file.Sync(), l.file.Close())
+	err := durable.Close(l.file)
 	if err != nil {
 		l.lose(l.unsynced)
 	}
@@ -64,12 +66,4 @@ func (l *Log) lose(lines Hole) {
 	}
 	l.holeUnsaved = true
 	l.saveHole()
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
 )
@@ -95,21 +96,7 @@ func exportFile(root *os.Root, dir, name string, body []byte) error {
 	if err != nil {
 		return err
 	}
-	return syncDirs(root, dir)
-}
-
-// syncDirs waits until the names in the directories are on the disk.
-func syncDirs(root *os.Root, dirs ...string) error {
-	for _, dir := range dirs {
-		d, err := root.Open(dir)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(d.Sync(), d.Close()); err != nil {
-			return err
-		}
-	}
-	return nil
+	return durable.SyncIn(root.Open, dir)
 }
 
 // linkNew writes body under a hidden name, syncs it and links it to name, unless that exists.
@@ -120,7 +107,7 @@ func linkNew(root *os.Root, name string, body []byte) error {
 		return err
 	}
 	_, err = file.Write(body)
-	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
+	if err = errors.Join(err, durable.Close(file)); err == nil {
 		if err = root.Link(part, name); errors.Is(err, fs.ErrExist) {
 			err = nil
 		}

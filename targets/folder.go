@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
 )
@@ -98,7 +99,7 @@ func (f *Folder) identify(name string) error {
 	if errors.Is(err, fs.ErrExist) {
 		err = nil
 	}
-	return errors.Join(err, removed(part), syncFolder(f.Dir))
+	return errors.Join(err, removed(part), durable.Sync(f.Dir))
 }
 
 // FolderName is the default target name, as used in the hand_over setting.
@@ -174,13 +175,4 @@ func removed(path string) error {
 		return err
 	}
 	return nil
-}
-
-// syncFolder waits until the names in a folder are on the disk.
-func syncFolder(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/lease"
 	"github.com/edigw/edigw/outbox"
@@ -62,7 +63,7 @@ func (d localDirectory) Has(name string, _ int64) (bool, error) {
 	}
 	for _, place := range places {
 		if _, err := os.Lstat(filepath.Join(d.path, place)); err == nil {
-			return true, syncFolder(d.path)
+			return true, durable.Sync(d.path)
 		} else if !errors.Is(err, fs.ErrNotExist) {
 			return false, err
 		}
@@ -98,7 +99,7 @@ func (d localDirectory) Rename(from, to string) error {
 	if err != nil {
 		return err
 	}
-	return syncFolder(d.path)
+	return durable.Sync(d.path)
 }
 
 func (d localDirectory) Remove(name string) error { return os.Remove(filepath.Join(d.path, name)) }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/internal/platform/stableid"
 	"github.com/edigw/edigw/lease"
@@ -88,7 +89,7 @@ func (f *OriginalsFolder) deliver(ctx context.Context, root *os.Root, r *outbox.
 		}
 	}
 	f.reached("original published")
-	return syncDirs(root, dir, f.staging(""), f.Name)
+	return durable.SyncIn(root.Open, dir, f.staging(""), f.Name)
 }
 
 // nameInFolder returns the name of an original, which is the same after a restore unless it has to sort by time. In that
@@ -166,7 +167,7 @@ func (f *OriginalsFolder) identify(root *os.Root) (string, error) {
 		return "", err
 	}
 	id, err = root.ReadFile(f.staging(identity))
-	return string(id), errors.Join(err, syncDirs(root, f.Name, "."))
+	return string(id), errors.Join(err, durable.SyncIn(root.Open, f.Name, "."))
 }
 
 // Check creates the folder, and verifies that files can be written in it. It leaves only the staging directory behind.
@@ -188,7 +189,7 @@ func writeDurably(root *os.Root, name, destination string, content io.Reader, si
 		return err
 	}
 	_, err = io.CopyN(file, content, size)
-	return errors.Join(err, file.Sync(), file.Close(), syncDirs(root, filepath.Dir(name)))
+	return errors.Join(err, durable.Close(file), durable.SyncIn(root.Open, filepath.Dir(name)))
 }
 
 // resume returns the file that an earlier attempt has noted. In another staging directory its absence proves nothing, so

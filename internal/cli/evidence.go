@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/cli/evidence"
 	"github.com/edigw/edigw/internal/cli/outfile"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/usage"
 )
 
@@ -63,6 +64,9 @@ func (c *evidenceCommand) Run(a *app) (err error) {
 		return err
 	}
 	if err := c.publish(f.Name()); err != nil {
+		return err
+	}
+	if err := durable.SyncNames(filepath.Dir(c.File)); err != nil {
 		return err
 	}
 	for _, g := range found.Gaps {

@@ -31,6 +31,7 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
@@ -55,10 +56,10 @@ func masterKey(dir string) (string, error) {
 		return "", err
 	}
 	made := hex.EncodeToString(key)
-	if err := os.MkdirAll(dir, 0o711); err != nil {
+	if err := durable.MkdirAll(dir, 0o711); err != nil {
 		return "", err
 	}
-	return made, os.WriteFile(path, []byte(made+"\n"), 0o600)
+	return made, durable.WriteFile(path, []byte(made+"\n"))
 }
 
 // prepareSecured creates the gateway's key and the AS2 and AS4 partners.

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/usage"
 )
 
@@ -111,19 +112,16 @@ func (p Path) Replace() (*Replacement, error) {
 	return &Replacement{f, p}, nil
 }
 
-// Commit syncs the file and renames it to its target.
+// Commit renames the file to its target, and waits until both are on disk.
 func (r *Replacement) Commit() error {
 	var err error
 	if r.target.existing != nil {
 		err = r.Chmod(keepOwner(r.File, r.target.existing))
 	}
-	if err == nil {
-		err = r.Sync()
+	if err != nil {
+		return errors.Join(err, r.Close())
 	}
-	if err = errors.Join(err, r.Close()); err != nil {
-		return err
-	}
-	return os.Rename(r.Name(), r.target.Name)
+	return durable.Replace(r.target.Name, r.File, nil)
 }
 
 // Discard removes the temporary file, unless it has been renamed.

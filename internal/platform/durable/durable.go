@@ -24,7 +24,7 @@ func WriteFile(path string, content []byte) error {
 	return err
 }
 
-// Replace is like [WriteFile] for a caller that chooses the temporary file, which must be empty. It closes draft.
+// Replace is like [WriteFile] for a caller that chooses the temporary file, to which it appends content. It closes draft.
 func Replace(path string, draft *os.File, content []byte) error {
 	_, err := draft.Write(content)
 	if err := errors.Join(err, Close(draft)); err != nil {
@@ -58,24 +58,32 @@ func SyncIn(open func(string) (*os.File, error), paths ...string) error {
 
 // MkdirAll is like [os.MkdirAll], and syncs the name of each directory that it creates.
 func MkdirAll(path string, mode fs.FileMode) error {
-	var parents []string
-	for dir := filepath.Clean(path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Lstat(dir); !errors.Is(err, fs.ErrNotExist) {
-			break
-		}
-		parents = append(parents, filepath.Dir(dir))
-	}
+	parents := ParentsOfMissing(os.Lstat, path)
 	if err := os.MkdirAll(path, mode); err != nil {
 		return err
 	}
 	return SyncNames(parents...)
 }
 
+// ParentsOfMissing returns the directories that get a new entry when path and its missing parents are created.
+func ParentsOfMissing(lstat func(string) (fs.FileInfo, error), path string) (parents []string) {
+	for dir := filepath.Clean(path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := lstat(dir); !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+		parents = append(parents, filepath.Dir(dir))
+	}
+	return parents
+}
+
 // SyncNames syncs directories in which this process has created or renamed something. It skips a directory that the
 // process may write to but not read, which cannot be opened, and one whose file system cannot sync directories.
-func SyncNames(dirs ...string) error {
+func SyncNames(dirs ...string) error { return SyncNamesIn(os.Open, dirs...) }
+
+// SyncNamesIn is like [SyncNames], but opens the directories with open.
+func SyncNamesIn(open func(string) (*os.File, error), dirs ...string) error {
 	for _, dir := range dirs {
-		err := Sync(dir)
+		err := SyncIn(open, dir)
 		unsupported := errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL)
 		if err != nil && !unsupported && !errors.Is(err, fs.ErrPermission) {
 			return err

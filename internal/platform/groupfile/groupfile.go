@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"sync"
 	"syscall"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // FS is an *os.Root or [Host].
@@ -76,7 +78,7 @@ func groupOf(info fs.FileInfo) int {
 	return -1
 }
 
-// MkdirAll creates a directory and its missing parents. Existing directories keep their permissions.
+// MkdirAll creates a directory and its missing parents, and syncs their names. Existing directories keep their permissions.
 func MkdirAll(in FS, name string) error {
 	name = filepath.Clean(name)
 	info, err := in.Stat(name)
@@ -92,12 +94,14 @@ func MkdirAll(in FS, name string) error {
 	dir, err := create(in, name, fs.ModeDir|0o770)
 	if errors.Is(err, fs.ErrExist) { // another worker was first
 		_, err = in.Stat(name)
-		return err
+	} else if err == nil {
+		err = dir.Close()
 	}
 	if err != nil {
 		return err
 	}
-	return dir.Close()
+	open := func(dir string) (*os.File, error) { return in.OpenFile(dir, os.O_RDONLY, 0) }
+	return durable.SyncNamesIn(open, filepath.Dir(name))
 }
 
 // create creates and opens a file or directory with the given mode and its parent's group.

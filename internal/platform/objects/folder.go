@@ -8,9 +8,10 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"runtime"
 	"strings"
 	"time"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // Folder is a Store in the directory that it names. It never creates that directory, whose absence may mean that a
@@ -40,7 +41,7 @@ func (f Folder) Put(_ context.Context, name string, content *io.SectionReader, _
 			return err
 		}
 		_, err = io.Copy(file, content)
-		if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
+		if err = errors.Join(err, durable.Close(file)); err == nil {
 			err = root.Rename(temporary, name)
 		}
 		if err != nil {
@@ -71,15 +72,8 @@ func removeAbandoned(root *os.Root, dir string) {
 
 // syncParents makes the entries of dir and of the directories above it durable.
 func syncParents(root *os.Root, dir string) error {
-	if runtime.GOOS == "windows" { // it cannot sync a directory
-		return nil
-	}
 	for ; ; dir = path.Dir(dir) {
-		d, err := root.Open(dir)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(d.Sync(), d.Close()); err != nil || dir == "." {
+		if err := durable.SyncIn(root.Open, dir); err != nil || dir == "." {
 			return err
 		}
 	}

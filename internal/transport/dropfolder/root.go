@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // rootFS is the FS of a local directory, which no path or symbolic link can escape.
@@ -43,17 +45,28 @@ type rootEntry struct {
 func (e rootEntry) Info() (fs.FileInfo, error) { return e.root.Lstat(filepath.Join(e.dir, e.Name())) }
 
 // CreateFile implements FS.
-func (r rootFS) CreateFile(name string, data []byte) error {
-	file, err := r.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+func (r rootFS) CreateFile(name string, data []byte) error { return r.write(name, os.O_EXCL, data) }
+
+func (r rootFS) write(name string, flag int, data []byte) error {
+	file, err := r.OpenFile(name, os.O_WRONLY|os.O_CREATE|flag, 0o644)
 	if err != nil {
 		return err
 	}
 	_, err = file.Write(data)
-	return errors.Join(err, file.Sync(), file.Close())
+	return errors.Join(err, durable.Close(file), durable.SyncNamesIn(r.Open, filepath.Dir(name)))
 }
 
 // WriteFile implements FS.
-func (r rootFS) WriteFile(name string, data []byte) error { return r.Root.WriteFile(name, data, 0o644) }
+func (r rootFS) WriteFile(name string, data []byte) error { return r.write(name, os.O_TRUNC, data) }
+
+// MkdirAll implements FS. It syncs the name of each directory that it creates.
+func (r rootFS) MkdirAll(name string, perm fs.FileMode) error {
+	parents := durable.ParentsOfMissing(r.Lstat, name)
+	if err := r.Root.MkdirAll(name, perm); err != nil {
+		return err
+	}
+	return durable.SyncNamesIn(r.Open, parents...)
+}
 
 // SHA256 implements FS.
 func (r rootFS) SHA256(name string) ([]byte, error) {

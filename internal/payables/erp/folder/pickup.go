@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
 )
@@ -153,7 +154,7 @@ func (f *folder) Withdraw(ctx context.Context, ref *adapter.Ref) error {
 	} else if err != nil {
 		return fmt.Errorf("examine %s: %w", target, err)
 	}
-	if err := errors.Join(syncDir(f.path(withdrawn)), syncDir(f.path())); err != nil {
+	if err := durable.Sync(f.path(withdrawn), f.path()); err != nil {
 		return err
 	}
 	copied, err := f.has(taken, fileName(ref))
@@ -164,12 +165,4 @@ func (f *folder) Withdraw(ctx context.Context, ref *adapter.Ref) error {
 		return fmt.Errorf("%w: the file was taken back, but %s, so the ERP may have imported it", outbox.ErrInconclusive, doubt)
 	}
 	return err
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }
