@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/platform/httppool"
 	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/internal/platform/tracing"
 	"github.com/edigw/edigw/outbox"
@@ -94,7 +95,7 @@ func (g *Guard) client(timeout time.Duration, secure *tls.Config) *http.Client {
 		TLSClientConfig: secure, TLSHandshakeTimeout: 10 * time.Second, ForceAttemptHTTP2: true,
 		MaxIdleConnsPerHost: 64, IdleConnTimeout: 90 * time.Second, MaxResponseHeaderBytes: 64 << 10, DisableCompression: true,
 	}
-	return &http.Client{Transport: transport, Timeout: timeout,
+	return &http.Client{Transport: httppool.New(transport), Timeout: timeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 }
 

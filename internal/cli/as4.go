@@ -16,6 +16,7 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/httppool"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners"
@@ -180,8 +181,8 @@ func (c *as4Message) payloads(a *app, compress bool) ([]as4.Payload, error) {
 }
 
 // httpClient returns an HTTP client that waits up to --patience for a response.
-func (c *as4Message) httpClient(by *http.Transport) *http.Client {
-	transport := by.Clone()
+func (c *as4Message) httpClient(by http.RoundTripper) *http.Client {
+	transport := httppool.Settings(by).Clone()
 	transport.ResponseHeaderTimeout = c.Patience // counted from the last byte sent
-	return &http.Client{Transport: transport}
+	return &http.Client{Transport: httppool.New(transport)}
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -92,7 +91,7 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 			return err
 		}
 		secrets := targets.Secrets{Dir: c.SecretsDir, Env: a.env}
-		base := c.httpClient(guard.Client(0).Transport.(*http.Transport))
+		base := c.httpClient(guard.Client(0).Transport)
 		client, err := endpoint.Client(channel.WithEndpoints(base, secrets.Secret, guard.Private), p.AS4.URL)
 		if err != nil {
 			return err

@@ -112,9 +112,9 @@ func (c *partnersSimulate) prepare(a *app) (*as4Prepared, error) {
 }
 
 // transportToURL returns the HTTP transport. The user chose the host, so it is always allowed.
-func (c *partnersSimulate) transportToURL() (*http.Transport, error) {
+func (c *partnersSimulate) transportToURL() (http.RoundTripper, error) {
 	if c.OutboundProxy == "" {
-		return http.DefaultTransport.(*http.Transport), nil
+		return http.DefaultTransport, nil
 	}
 	u, err := url.Parse(c.URL)
 	if err != nil || u.Hostname() == "" {
@@ -124,7 +124,7 @@ func (c *partnersSimulate) transportToURL() (*http.Transport, error) {
 	if err != nil {
 		return nil, err
 	}
-	return guard.Client(0).Transport.(*http.Transport), nil
+	return guard.Client(0).Transport, nil
 }
 
 func (c *partnersSimulate) signing() (*wssec.Signing, error) {

@@ -18,6 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/edigw/edigw/internal/platform/httppool"
 	"github.com/edigw/edigw/internal/platform/usage"
 )
 
@@ -91,13 +92,14 @@ func NewHTTP(certificate string) (*http.Client, error) {
 	}
 	// Only the headers have a timeout, because a body can be large.
 	t.ResponseHeaderTimeout = time.Minute
-	return &http.Client{Transport: t}, nil
+	return &http.Client{Transport: httppool.New(t)}, nil
 }
 
 // SetResponseTimeout sets how long to wait for response headers. The default is one minute.
 func (c *Client) SetResponseTimeout(d time.Duration) {
-	if t, ok := c.http.Transport.(*http.Transport); ok {
-		t.ResponseHeaderTimeout = d
+	if t, ok := c.http.Transport.(*httppool.Transport); ok {
+		t.Settings.ResponseHeaderTimeout = d
+		t.CloseIdleConnections() // they have the old setting
 	}
 }
 

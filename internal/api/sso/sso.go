@@ -21,6 +21,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/platform/httppool"
 )
 
 // ErrUnavailable reports that the provider's metadata could not be read.
@@ -48,7 +49,7 @@ type Provider struct {
 	Scopes           []string // in addition to openid
 	GroupsClaim      string   // a claim name, or a path such as realm_access.roles
 	Roles            Roles
-	Transport        http.RoundTripper // nil means http.DefaultTransport
+	Transport        http.RoundTripper // nil means defaultTransport
 
 	discovered atomic.Pointer[oidc.Provider]
 }
@@ -65,8 +66,10 @@ func MatchesState(secret, state string) bool {
 	return secret != "" && hmac.Equal([]byte(state), []byte(derive(secret, "state")))
 }
 
+var defaultTransport http.RoundTripper = httppool.New(httppool.Settings(http.DefaultTransport))
+
 func (p *Provider) withClient(ctx context.Context) context.Context {
-	return oidc.ClientContext(ctx, &http.Client{Transport: p.Transport, Timeout: timeout})
+	return oidc.ClientContext(ctx, &http.Client{Transport: cmp.Or(p.Transport, defaultTransport), Timeout: timeout})
 }
 
 func (p *Provider) discover(ctx context.Context) (*oidc.Provider, *oauth2.Config, error) {

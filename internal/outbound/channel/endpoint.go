@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/edigw/edigw/internal/platform/httppool"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
@@ -24,7 +25,7 @@ type Endpoint struct {
 
 // endpoints is an HTTP transport that can derive a transport for each Endpoint.
 type endpoints struct {
-	*http.Transport
+	*httppool.Transport
 	secret  func(name string) (string, error)
 	private func(address string) error
 
@@ -34,7 +35,7 @@ type endpoints struct {
 
 type connectionPool struct {
 	settings  tlsSettings
-	transport *http.Transport
+	transport *httppool.Transport
 }
 
 // tlsSettings holds PEM text.
@@ -43,13 +44,13 @@ type tlsSettings struct{ ca, certificate, key string }
 // maxIdleConnections lets an endpoint with many messages in flight reuse its connections.
 const maxIdleConnections = 64
 
-// WithEndpoints returns a copy of client that [Endpoint.Client] accepts. The client's transport must be an
-// *http.Transport. secret resolves the name of a secret, and private rejects a URL that must not receive a password.
+// WithEndpoints returns a copy of client that [Endpoint.Client] accepts. The client's transport must suit
+// [httppool.Settings]. secret resolves the name of a secret, and private rejects a URL that must not receive a password.
 func WithEndpoints(client *http.Client, secret func(string) (string, error), private func(string) error) *http.Client {
-	transport := client.Transport.(*http.Transport).Clone()
+	transport := httppool.Settings(client.Transport).Clone()
 	transport.MaxIdleConnsPerHost = maxIdleConnections
 	c := *client
-	c.Transport = &endpoints{Transport: transport, secret: secret, private: private, pools: map[[2]string]*connectionPool{}}
+	c.Transport = &endpoints{Transport: httppool.New(transport), secret: secret, private: private, pools: map[[2]string]*connectionPool{}}
 	return &c
 }
 
@@ -97,7 +98,7 @@ func hostname(address string) string {
 }
 
 // transport returns the endpoint's connection pool, and replaces it if the TLS settings or the key have changed.
-func (all *endpoints) transport(e Endpoint, host string) (_ *http.Transport, err error) {
+func (all *endpoints) transport(e Endpoint, host string) (_ *httppool.Transport, err error) {
 	c := e.Connection
 	settings := tlsSettings{ca: c.CA, certificate: c.ClientCertificate}
 	if c.ClientCertificate != "" {
@@ -132,8 +133,8 @@ func (all *endpoints) transport(e Endpoint, host string) (_ *http.Transport, err
 		}
 		config.Renegotiation = tls.RenegotiateOnceAsClient
 	}
-	transport := all.Clone()
-	transport.TLSClientConfig = config
+	transport := httppool.New(all.Settings.Clone())
+	transport.Settings.TLSClientConfig = config
 	all.pools[key] = &connectionPool{settings, transport}
 	if old != nil {
 		old.transport.CloseIdleConnections()

@@ -15,6 +15,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/edigw/edigw/internal/platform/httppool"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
 )
@@ -124,7 +125,7 @@ func (e Env) Client(ca string) (*http.Client, error) {
 	for _, c := range trusted {
 		config.RootCAs.AddCert(c)
 	}
-	client.Transport.(*http.Transport).TLSClientConfig = config
+	httppool.Settings(client.Transport).TLSClientConfig = config
 	return client, nil
 }
 

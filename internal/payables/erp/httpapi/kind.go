@@ -3,12 +3,12 @@
 package httpapi
 
 import (
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/platform/httppool"
 )
 
 // The values of the setting key_lifetime that are not durations.
@@ -96,7 +96,7 @@ func open(s adapter.Settings, env adapter.Env) (adapter.Adapter, error) {
 	}
 	// A request on a connection that the server is just closing would be an uncertain attempt. Connections are therefore
 	// reused during a backlog, but closed before the usual idle timeouts of servers.
-	client.Transport.(*http.Transport).IdleConnTimeout = time.Second
+	httppool.Settings(client.Transport).IdleConnTimeout = time.Second
 	tokens := adapter.NewTokens(s, env, client)
 	return &endpoint{settings: s, env: env, client: client, tokens: tokens}, nil
 }

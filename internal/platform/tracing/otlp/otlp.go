@@ -9,6 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
+	"sync"
 
 	"github.com/go-logr/logr"
 	"go.opentelemetry.io/otel"
@@ -36,9 +38,44 @@ func Open(ctx context.Context, version string, log *slog.Logger) (tracing.Provid
 	} else if err != nil {
 		return nil, fmt.Errorf("describe the service: %w", err)
 	}
-	exporter, err := otlptracehttp.New(ctx)
+	exporter, err := newExporter(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("create the OTLP exporter: %w", err)
 	}
-	return sdktrace.NewTracerProvider(sdktrace.WithBatcher(exporter), sdktrace.WithResource(service)), nil
+	return sdktrace.NewTracerProvider(sdktrace.WithBatcher(&renewingExporter{current: exporter}), sdktrace.WithResource(service)), nil
+}
+
+// newExporter returns an exporter with connections of its own. Without an option, all exporters would share a transport.
+func newExporter(ctx context.Context) (sdktrace.SpanExporter, error) {
+	return otlptracehttp.New(ctx, otlptracehttp.WithProxy(http.ProxyFromEnvironment))
+}
+
+// renewingExporter replaces its exporter after a failure, because net/http would keep a dead HTTP/2 connection. Giving the
+// exporter another HTTP client would discard the certificates and the timeout from the environment.
+type renewingExporter struct {
+	mu      sync.Mutex
+	current sdktrace.SpanExporter
+}
+
+// ExportSpans implements sdktrace.SpanExporter.
+func (e *renewingExporter) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnlySpan) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	err := e.current.ExportSpans(ctx, spans)
+	if err == nil {
+		return nil
+	}
+	next, unavailable := newExporter(context.WithoutCancel(ctx))
+	if unavailable == nil {
+		_ = e.current.Shutdown(ctx) // it only reports that ctx has ended
+		e.current = next
+	}
+	return errors.Join(err, unavailable)
+}
+
+// Shutdown implements sdktrace.SpanExporter.
+func (e *renewingExporter) Shutdown(ctx context.Context) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.current.Shutdown(ctx)
 }
