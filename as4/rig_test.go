@@ -134,7 +134,7 @@ func newRig(t *testing.T, settings string) *rig {
 	later := &journal.Batch{Pool: r.pool, Log: log, Also: gateway.LastDeliveries}
 	r.gateway = &gateway.Gateway{
 		Pool: r.pool, Formats: []gateway.Format{edifactFormat}, Log: log,
-		Sender: r.directory.BySender, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
+		Senders: r.directory.BySender, Organisations: r.directory, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.directory.Counter()) },
 		Numbers:        &journal.Numbers{Pool: r.pool}, Later: later, Now: func() time.Time { return time.Now().UTC() }, Wait: 20 * time.Second,
 		NewID: func() uuid.UUID { return uuid.Must(uuid.NewV7()) },

@@ -39,7 +39,7 @@ func (g *Gateway) matchDocumentAnswers(ctx context.Context, in *deliveryState, p
 		return err
 	}
 	// A document that names the owner in its envelope can also be submitted for the hub.
-	matches, err = outbound.MatchAddressed(ctx, g.Pool, hub.ID, answers, func(to edi.Party) bool { return g.isAddressOf(p.owner, to) })
+	matches, err = outbound.MatchAddressed(ctx, g.Pool, hub.ID, answers, func(to edi.Party) bool { return g.isAddressOf(p.owner, hub, to) })
 	for i := range matches {
 		if open[i].outbound == nil {
 			open[i].outbound, open[i].sentTo = matches[i], hub.ID
@@ -48,12 +48,14 @@ func (g *Gateway) matchDocumentAnswers(ctx context.Context, in *deliveryState, p
 	return err
 }
 
-// isAddressOf reports whether the recipient of an outbound message is the given partner.
-func (g *Gateway) isAddressOf(p *partners.Partner, recipient edi.Party) bool {
-	return slices.ContainsFunc(append(AddressesOf(recipient), recipient), func(address edi.Party) bool {
-		owner := g.Sender(address)
-		return owner != nil && owner.ID == p.ID
-	})
+// isAddressOf reports whether the recipient of a message that was submitted for hub is p. If several organisations know the
+// address, it is the partner in the hub's organisation; the documents of the others are submitted for their own partners.
+func (g *Gateway) isAddressOf(p, hub *partners.Partner, recipient edi.Party) bool {
+	found := PartnersAt(g.Senders, append(AddressesOf(recipient), recipient)...)
+	if i := slices.IndexFunc(found, func(q *partners.Partner) bool { return q.Organisation == hub.Organisation }); i >= 0 {
+		return found[i].ID == p.ID
+	}
+	return len(found) == 1 && found[0].ID == p.ID
 }
 
 // queueDocumentAnswers records the acknowledgements of submitted documents that this delivery posts.

@@ -338,6 +338,9 @@ type Format struct {
 	// payload digest without parsing its messages. An *edi.Error means that the envelope is unreadable; the returned
 	// interchange then identifies the bytes to skip.
 	Split func(p *edi.Payload, from int64, o Reading) (*edi.Interchange, error)
+	// Recipients returns the addresses by which an interchange names its recipient, the most reliable first. It is nil if
+	// the envelope has the only one.
+	Recipients func(p *edi.Payload, ic *edi.Interchange) ([]edi.Party, error)
 	// Measure estimates the size of an interchange that Split found, without parsing it. If it is nil, the memory for
 	// the interchange is estimated from its length alone.
 	Measure func(p *edi.Payload, ic *edi.Interchange) (Extent, error)

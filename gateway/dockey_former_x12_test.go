@@ -22,7 +22,7 @@ func TestRedatedResendFindsWhatWasStoredWithoutItsNumber(t *testing.T) {
 		t.Run(c.file, func(t *testing.T) {
 			t.Parallel()
 			r := newIdentityRig(t)
-			r.Sender = func(edi.Party) *partners.Partner { return r.Partner("acme") }
+			r.Senders = func(edi.Party) []*partners.Partner { return []*partners.Partner{r.Partner("acme")} }
 			r.set("acme", noAddress, func(p *partners.Partner) {
 				p.Types, p.Policy.OptIn = []string{"855", "860", "880"}, msgtype.OptIns()
 				p.Policy.OnKnownDocument = map[string]string{msgtype.OrderResponse: msgtype.Note, msgtype.OrderChange: msgtype.Note}

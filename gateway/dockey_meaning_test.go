@@ -47,7 +47,7 @@ func meaningFiles(t *testing.T, prefix string, edits ...string) (texts []string)
 
 func newMeaningRig(t *testing.T) *rig {
 	r := newIdentityRig(t)
-	r.now, r.Sender = time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC), func(edi.Party) *partners.Partner { return r.Partner("acme") }
+	r.now, r.Senders = time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC), func(edi.Party) []*partners.Partner { return []*partners.Partner{r.Partner("acme")} }
 	r.set("acme", noAddress, func(p *partners.Partner) {
 		p.Types = append(p.Types, "850", "855")
 		p.Policy.OptIn = msgtype.OptIns()

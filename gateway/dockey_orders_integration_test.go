@@ -76,7 +76,7 @@ func TestOrderIdentity(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newIdentityRig(t)
-			r.Sender = func(edi.Party) *partners.Partner { return r.Partner("acme") }
+			r.Senders = func(edi.Party) []*partners.Partner { return []*partners.Partner{r.Partner("acme")} }
 			for i, s := range c.steps {
 				r.set("acme", noAddress, func(p *partners.Partner) {
 					p.Types, p.Policy.OptIn = []string{"ORDERS", "850", edi.UBLOrder, "ORDRSP", "855", "860", "ORDCHG", "880"}, nil

@@ -36,7 +36,7 @@ func TestOrderThatWasStoredWithoutItsNumberIsRecognised(t *testing.T) {
 	t.Parallel()
 	const file = "mapping/41-order.x12"
 	r := newIdentityRig(t)
-	r.Sender = func(edi.Party) *partners.Partner { return r.Partner("acme") }
+	r.Senders = func(edi.Party) []*partners.Partner { return []*partners.Partner{r.Partner("acme")} }
 	r.set("acme", noAddress, func(p *partners.Partner) { p.Types = []string{"850"} })
 	send := func(n int, want string, edits ...string) {
 		t.Helper()
@@ -111,7 +111,7 @@ func TestGroceryInvoiceThatWasStoredAsGenericIsRecognised(t *testing.T) {
 	t.Parallel()
 	const file = "mapping/52-grocery-invoice.x12"
 	r := newIdentityRig(t)
-	r.Sender = func(edi.Party) *partners.Partner { return r.Partner("acme") }
+	r.Senders = func(edi.Party) []*partners.Partner { return []*partners.Partner{r.Partner("acme")} }
 	r.set("acme", noAddress, func(p *partners.Partner) { p.Types = []string{"880"} })
 	handlers := r.Handlers
 	r.Handlers = nil

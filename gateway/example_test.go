@@ -42,7 +42,7 @@ func Example() {
 	g := &gateway.Gateway{
 		Pool: pool, Log: log, Formats: formats.All(nil), Handlers: documents.Handlers(),
 		Numbers: &journal.Numbers{Pool: pool}, Later: duplicates,
-		Sender:         func(edi.Party) *partners.Partner { return acme },
+		Senders:        func(edi.Party) []*partners.Partner { return []*partners.Partner{acme} },
 		MaySpeakFor:    func(sender, owner *partners.Partner) bool { return sender == owner },
 		IsOurs:         func(_ string, recipient edi.Party) bool { return recipient.ID == "BUYER" },
 		ConfigRevision: func() int32 { return 1 },

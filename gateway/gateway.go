@@ -72,8 +72,10 @@ type Gateway struct {
 
 	// Partners, if not nil, returns all partners, so that none can introduce a bank account in the name of another.
 	Partners func() []*partners.Partner
-	// Sender returns the partner that owns an interchange address, or nil.
-	Sender func(edi.Party) *partners.Partner
+	// Senders returns the partners that have an interchange address: at most one of each organisation.
+	Senders func(edi.Party) []*partners.Partner
+	// Organisations may be nil if there is only one organisation.
+	Organisations Organisations
 	// MaySpeakFor reports whether the partner that made a delivery (transport) may send interchanges on behalf of
 	// owner.
 	MaySpeakFor func(transport, owner *partners.Partner) bool

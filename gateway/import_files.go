@@ -130,10 +130,13 @@ func (x *FileImport) addDelivery(ctx context.Context, d *Delivery) (unparsed boo
 func (x *FileImport) addParts(ctx context.Context, in *deliveryState) error {
 	// Receive rejects such a payload as a whole; see assignKeys.
 	damaged := slices.ContainsFunc(in.parts, func(p *part) bool { return p.fault != nil && p.fault.Stray() })
+	if err := x.g.findRecipients(in.parts...); err != nil {
+		return err
+	}
 	for _, p := range in.parts {
 		if p.fault != nil {
 			x.note(noteUnreadable, "", p.fault.Text)
-		} else if owner := x.ownerOf(p.ic); owner != nil {
+		} else if owner := x.ownerOf(p); owner != nil {
 			x.g.assignOwner(in, p, owner)
 			p.assignKey(false) // the previous gateway was in production, even if the partner is being tested here
 			if err := x.addInterchange(ctx, p, damaged); err != nil {
@@ -144,21 +147,25 @@ func (x *FileImport) addParts(ctx context.Context, in *deliveryState) error {
 	return nil
 }
 
-// ownerOf returns the partner that sent ic to its organisation, or notes why there is none.
-func (x *FileImport) ownerOf(ic *edi.Interchange) *partners.Partner {
+// ownerOf returns the partner that sent p to its organisation, or notes why there is none.
+func (x *FileImport) ownerOf(p *part) *partners.Partner {
+	ic := p.ic
 	if ic.Syntax == msgtype.FileSyntax {
 		return x.carrier
 	}
-	owner, isXML := x.g.SenderOf(ic), ic.Syntax == edi.SyntaxXML
+	owner, isXML := x.g.interchangeOwner(nil, ic, p.to), ic.Syntax == edi.SyntaxXML
 	switch {
 	case owner != nil && (isXML || x.g.IsOurs(owner.Organisation, ic.Recipient)):
 		return owner
 	case x.isOutbound(ic):
 		x.note(noteOutbound, "", "")
-	case owner != nil:
-		x.note(noteUnknownRecipient, identifierOf(ic.Recipient), "")
 	case isXML && x.carrier != nil:
-		return x.carrier
+		if owner = x.g.interchangeOwner(x.carrier, ic, p.to); owner == nil {
+			x.note(noteUnknownRecipient, identifierOf(p.to.address), "")
+		}
+		return owner
+	case len(x.g.SendersOf(ic)) > 0:
+		x.note(noteUnknownRecipient, identifierOf(ic.Recipient), "")
 	case isXML && ic.Sender.ID == "":
 		x.note(noteNoSender, "", "")
 	default:
@@ -170,13 +177,10 @@ func (x *FileImport) ownerOf(ic *edi.Interchange) *partners.Partner {
 // isOutbound reports whether the sender of ic is one of the gateway's organisations.
 func (x *FileImport) isOutbound(ic *edi.Interchange) bool {
 	organisations := x.organisations
-	if addressee := x.g.SenderOf(&edi.Interchange{Syntax: ic.Syntax, Sender: ic.Recipient}); addressee != nil {
+	for _, addressee := range PartnersAt(x.g.Senders, FormsOf(ic, ic.Recipient)...) {
 		organisations = append(slices.Clip(organisations), addressee.Organisation) // which may have no identifiers
 	}
-	senders := []edi.Party{ic.Sender}
-	if ic.Syntax == edi.SyntaxXML {
-		senders = AddressesOf(ic.Sender)
-	}
+	senders := FormsOf(ic, ic.Sender)
 	return slices.ContainsFunc(organisations, func(organisation string) bool {
 		return slices.ContainsFunc(senders, func(a edi.Party) bool { return x.g.IsOurs(organisation, a) })
 	})

@@ -15,7 +15,7 @@ import (
 func TestImportedNumberHoldsADocumentOfAnotherType(t *testing.T) {
 	t.Parallel()
 	r := newShipmentRig(t)
-	r.Sender = func(edi.Party) *partners.Partner { return r.Partner("acme") }
+	r.Senders = func(edi.Party) []*partners.Partner { return []*partners.Partner{r.Partner("acme")} }
 	r.set("acme", noAddress, func(p *partners.Partner) {
 		p.Types = append(p.Types, "ORDERS", "850", "ORDRSP", "UBL-ORDER")
 		p.Policy.OptIn = msgtype.OptIns()

@@ -340,7 +340,7 @@ func (m *machine) changeControlReference(t *rapid.T) {
 // restart begins anew with another process on the same database.
 func (m *machine) restart(t *rapid.T) {
 	g := m.Gateway
-	m.Gateway = &gateway.Gateway{Pool: g.Pool, Formats: g.Formats, Handlers: g.Handlers, Log: g.Log, Sender: g.Sender, MaySpeakFor: g.MaySpeakFor, IsOurs: g.IsOurs,
+	m.Gateway = &gateway.Gateway{Pool: g.Pool, Formats: g.Formats, Handlers: g.Handlers, Log: g.Log, Senders: g.Senders, MaySpeakFor: g.MaySpeakFor, IsOurs: g.IsOurs,
 		ConfigRevision: g.ConfigRevision, Partner: g.Partner, Audit: g.Audit, Numbers: g.Numbers, Later: g.Later, Now: g.Now, NewID: g.NewID, Rules: g.Rules}
 	t.Logf("restart")
 }

@@ -38,7 +38,7 @@ func (g *Gateway) Unwrap(p *edi.Payload, o Reading) (*Unwrapped, error) {
 
 func unwrapWith(spool *Spool, p *edi.Payload, formats []Format, o Reading) (*Unwrapped, error) {
 	u := &Unwrapped{Payload: p, formats: formats, read: o, spool: spool}
-	if err := u.unwrap(nil, unwrap.Options{}, func(edi.Party) Reading { return o }); err != nil {
+	if err := u.unwrap(nil, unwrap.Options{}, func(*edi.Interchange) Reading { return o }); err != nil {
 		return nil, err
 	}
 	return u, nil
@@ -62,7 +62,7 @@ func Decode(p *edi.Payload, formats []Format, o Reading) (*Spooled, error) {
 
 // unwrap replaces u.Payload, whose MIME parts end at the given offsets, by its unwrapped text. readAs returns the
 // settings of an interchange's sender. After an error, u need not be closed.
-func (u *Unwrapped) unwrap(ends []int64, o unwrap.Options, readAs func(sender edi.Party) Reading) (err error) {
+func (u *Unwrapped) unwrap(ends []int64, o unwrap.Options, readAs func(*edi.Interchange) Reading) (err error) {
 	o.Split, o.Spool = u.split, u.take
 	o.Charset = func(head []byte) edi.Charset { return u.charset(head, readAs) }
 	if u.text, err = unwrap.Unwrap(u.Payload, ends, o); err != nil {
@@ -96,12 +96,12 @@ func (u *Unwrapped) take(r io.Reader, limit int64) (*edi.Payload, error) {
 }
 
 // charset returns the character set in which the interchange that starts with head will be read.
-func (u *Unwrapped) charset(head []byte, readAs func(edi.Party) Reading) edi.Charset {
+func (u *Unwrapped) charset(head []byte, readAs func(*edi.Interchange) Reading) edi.Charset {
 	p := edi.Bytes(head)
 	if f, err := formatAt(p, u.formats, 0); err == nil && f.Charset != nil {
 		// A faulty header is reported when the decoded text is read.
 		if ic, _ := f.Split(p, 0, u.read); ic != nil {
-			return f.Charset(ic, readAs(ic.Sender))
+			return f.Charset(ic, readAs(ic))
 		}
 	}
 	utf8, _ := edi.NamedCharset("UTF-8")
@@ -218,7 +218,9 @@ func (g *Gateway) findUnwrappedParts(in *deliveryState) (stray []*edi.Error, err
 		estimate: received.Size() + freeBuffer}
 	acceptsFiles := len(in.Parts) == 0 && slices.Contains(in.Partner.Types, msgtype.File) // another part could be a document
 	err = u.unwrap(in.Parts, unwrap.Options{MaxBody: in.MaxBody, KeepReceived: true, AcceptsFiles: acceptsFiles},
-		func(sender edi.Party) Reading { return readingOf(cmp.Or(g.Sender(sender), in.Partner)) })
+		func(ic *edi.Interchange) Reading {
+			return readingOf(cmp.Or(g.interchangeOwner(in.Partner, ic, g.recipientAmong(ic, ic.Recipient)), in.Partner))
+		})
 	if fault := edi.AsError(err); fault != nil {
 		in.parts = nil
 		return []*edi.Error{fault}, nil

@@ -65,7 +65,7 @@ func readingFile(t testing.TB, name string) string {
 func openRig(t *testing.T) *rig {
 	r := newRig(t)
 	r.set("acme", noAddress, func(p *partners.Partner) { p.Types = []string{"INVOIC", "810"} })
-	r.Sender = func(edi.Party) *partners.Partner { return r.Partner("acme") }
+	r.Senders = func(edi.Party) []*partners.Partner { return []*partners.Partner{r.Partner("acme")} }
 	r.IsOurs = func(string, edi.Party) bool { return true }
 	return r
 }

@@ -1,12 +1,177 @@
 package gateway
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/partners"
 )
 
-// SenderOf returns the configured partner that the envelope of an interchange names as its sender, or nil. It matches
-// identifiers as Receive does, for channels that have no authenticated partner.
+// An address identifies at most one partner in each organisation. The recipient of an interchange selects the
+// organisation, and its sender selects the partner there.
+
+// Organisations finds the organisation to which an interchange is addressed. *partners.Directory implements it.
+type Organisations interface {
+	// IsGroup reports whether there are several organisations.
+	IsGroup() bool
+	// Addressed returns the IDs of the organisations that own an address, which is given in equivalent forms.
+	Addressed(forms ...edi.Party) []string
+}
+
+// recipient is the addressee of an interchange. It is zero if the interchange names none, and unless there are several
+// organisations.
+type recipient struct {
+	address       edi.Party
+	organisations []string // the owners of the address; empty if it is unknown
+}
+
+// excludes reports whether the recipient is known, and is not the given organisation.
+func (r recipient) excludes(organisation string) bool {
+	return len(r.organisations) > 0 && !slices.Contains(r.organisations, organisation)
+}
+
+func (g *Gateway) isGroup() bool { return g.Organisations != nil && g.Organisations.IsGroup() }
+
+// recipientAmong returns the first of the addresses that an organisation owns, or else the first.
+func (g *Gateway) recipientAmong(ic *edi.Interchange, addresses ...edi.Party) recipient {
+	if !g.isGroup() || len(addresses) == 0 {
+		return recipient{}
+	}
+	for _, a := range addresses {
+		if ids := g.Organisations.Addressed(FormsOf(ic, a)...); len(ids) > 0 {
+			return recipient{a, ids}
+		}
+	}
+	return recipient{address: addresses[0]}
+}
+
+// findRecipients sets the recipient of each readable part.
+func (g *Gateway) findRecipients(parts ...*part) (err error) {
+	if !g.isGroup() {
+		return nil
+	}
+	for _, p := range parts {
+		if p.fault != nil {
+			continue
+		}
+		addresses := []edi.Party{p.ic.Recipient}
+		if p.format.Recipients != nil {
+			if addresses, err = p.format.Recipients(p.payload, p.ic); err != nil {
+				return fmt.Errorf("read the recipient: %w", err)
+			}
+		}
+		p.to = g.recipientAmong(p.ic, addresses...)
+	}
+	return nil
+}
+
+// hasOptionalEnvelope reports whether ic is an XML document or an unparsed file.
+func hasOptionalEnvelope(ic *edi.Interchange) bool {
+	return ic.Syntax == edi.SyntaxXML || ic.Syntax == msgtype.FileSyntax
+}
+
+// FormsOf returns the forms in which an address in the envelope of ic may be configured.
+func FormsOf(ic *edi.Interchange, address edi.Party) []edi.Party {
+	if hasOptionalEnvelope(ic) {
+		return AddressesOf(address)
+	}
+	return []edi.Party{address}
+}
+
+// PartnersAt returns the partners that have one of the forms of an address. Of those of one organisation, it returns the
+// partner with the earliest form.
+func PartnersAt(lookUp func(edi.Party) []*partners.Partner, forms ...edi.Party) (found []*partners.Partner) {
+	for _, form := range forms {
+		for _, p := range lookUp(form) {
+			if !slices.ContainsFunc(found, func(q *partners.Partner) bool { return q.Organisation == p.Organisation }) {
+				found = append(found, p)
+			}
+		}
+	}
+	return found
+}
+
+// SendersOf returns the partners that have the sender address of ic, in any organisation.
+func (g *Gateway) SendersOf(ic *edi.Interchange) []*partners.Partner {
+	return PartnersAt(g.Senders, FormsOf(ic, ic.Sender)...)
+}
+
+// SenderOf returns the partner that the envelope of an interchange names, or nil. It matches addresses as Receive does,
+// for channels that have no authenticated partner.
 func (g *Gateway) SenderOf(ic *edi.Interchange) *partners.Partner {
-	return g.interchangeOwner(&deliveryState{Delivery: &Delivery{}}, ic)
+	return g.interchangeOwner(nil, ic, g.recipientAmong(ic, ic.Recipient))
+}
+
+// interchangeOwner returns the partner under which an interchange is recorded. It returns nil if the recipient has no such
+// partner, or if the recipient is unknown and several organisations could be meant. carrier delivered the interchange,
+// and may be nil.
+//
+// An XML document or an unparsed file belongs to the carrier, unless its SBDH names another partner as the sender.
+func (g *Gateway) interchangeOwner(carrier *partners.Partner, ic *edi.Interchange, to recipient) *partners.Partner {
+	elsewhere := func(p *partners.Partner) bool { return to.excludes(p.Organisation) }
+	candidates := slices.DeleteFunc(g.SendersOf(ic), elsewhere)
+	if len(candidates) == 0 && carrier != nil && hasOptionalEnvelope(ic) {
+		candidates = slices.DeleteFunc(g.withCounterparts(carrier), elsewhere)
+	}
+	if len(candidates) > 1 && carrier != nil {
+		if to.address.ID == "" && slices.ContainsFunc(candidates, func(p *partners.Partner) bool { return p.ID == carrier.ID }) {
+			return carrier
+		}
+		candidates = slices.DeleteFunc(candidates, func(p *partners.Partner) bool {
+			return p.ID != carrier.ID && !slices.Contains(carrier.SpeaksFor, p.ID)
+		})
+	}
+	if len(candidates) > 1 && !hasOptionalEnvelope(ic) { // an organisation without identifiers accepts an unknown recipient
+		candidates = slices.DeleteFunc(candidates, func(p *partners.Partner) bool { return !g.IsOurs(p.Organisation, ic.Recipient) })
+	}
+	if len(candidates) != 1 {
+		return nil
+	}
+	return candidates[0]
+}
+
+// withCounterparts returns p, and the partners of other organisations that have one of its addresses.
+func (g *Gateway) withCounterparts(p *partners.Partner) []*partners.Partner {
+	all := []*partners.Partner{p}
+	if !g.isGroup() {
+		return all
+	}
+	for _, other := range PartnersAt(g.Senders, addressesOfPartner(p)...) {
+		if other.Organisation != p.Organisation {
+			all = append(all, other)
+		}
+	}
+	return all
+}
+
+func addressesOfPartner(p *partners.Partner) []edi.Party {
+	list := make([]edi.Party, len(p.Identifiers))
+	for i, id := range p.Identifiers {
+		list[i] = edi.Party{ID: id.ID, Qualifier: id.Qualifier}
+	}
+	return list
+}
+
+// notAllowed returns the rejection of an interchange that carrier may not deliver. It names no organisation and no other
+// partner, because the carrier reads it.
+func (g *Gateway) notAllowed(carrier *partners.Partner, p *part) *Rejection {
+	text := fmt.Sprintf("Partner %s is not authorised to send interchanges from sender %s. If the address is yours, "+
+		"ask us to add it to your identifiers; if you deliver for its owner, ask us to add that partner to your speaks_for.",
+		carrier.ID, address(p.ic.Sender))
+	senders := g.SendersOf(p.ic)
+	sender := address(p.ic.Sender)
+	if len(senders) == 0 && hasOptionalEnvelope(p.ic) {
+		senders, sender = g.withCounterparts(carrier), carrier.ID
+		if len(carrier.Identifiers) > 0 {
+			sender = address(addressesOfPartner(carrier)[0])
+		}
+	}
+	dependsOnRecipient := len(senders) > 1 || len(senders) == 1 && p.to.excludes(senders[0].Organisation)
+	if dependsOnRecipient && p.to.address.ID != "" {
+		text = fmt.Sprintf("Partner %s is not authorised to send interchanges from sender %s to recipient %.200s. If the "+
+			"recipient is correct, ask us to set the sender up for it.", carrier.ID, sender, address(p.to.address))
+	}
+	return &Rejection{ToldSenderNotAllowed, CauseSenderNotAllowed, text}
 }

@@ -85,6 +85,7 @@ type part struct {
 	key     dedup.Ref         // zero if the part has no key
 	reject  *Rejection        // why a readable interchange got no key
 	notes   []*edi.Error      // findings about the surrounding bytes
+	to      recipient
 
 	carriage carriage
 	filename string // of an unparsed file
@@ -190,6 +191,9 @@ func (g *Gateway) split(d *Delivery, mode deliveryMode) (_ *deliveryState, err e
 	}
 	if err == nil {
 		err = in.keepLayout(d)
+	}
+	if err == nil {
+		err = g.findRecipients(in.parts...)
 	}
 	if err != nil {
 		in.close()
@@ -307,14 +311,12 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 	if p.fault != nil {
 		return
 	}
-	owner := g.interchangeOwner(in, p.ic)
+	owner := g.interchangeOwner(in.Partner, p.ic, p.to)
 	paused := pausedAmong(in.Partner, owner)
 	exemptFromPause := paused != nil && in.mode.ignoresPause()
 	if owner == nil || !exemptFromPause && !g.MaySpeakFor(in.Partner, owner) {
 		in.paused = cmp.Or(in.paused, paused)
-		p.reject = &Rejection{ToldSenderNotAllowed, "sender-not-allowed",
-			fmt.Sprintf("Partner %s is not authorised to send interchanges from sender %s. If the address is yours, "+
-				"ask us to add it to your identifiers; if you deliver for its owner, ask us to add that partner to your speaks_for.", in.Partner.ID, address(p.ic.Sender))}
+		p.reject = g.notAllowed(in.Partner, p)
 		return
 	}
 	g.assignOwner(in, p, owner)

@@ -10,22 +10,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/partners"
 )
-
-// interchangeOwner returns the partner under which an interchange is recorded, or nil if its sender is unknown. An XML document
-// or an unparsed file belongs to the authenticated partner, unless its SBDH names another configured partner as the sender.
-func (g *Gateway) interchangeOwner(in *deliveryState, ic *edi.Interchange) *partners.Partner {
-	if ic.Syntax != edi.SyntaxXML && ic.Syntax != msgtype.FileSyntax {
-		return g.Sender(ic.Sender)
-	}
-	for _, address := range AddressesOf(ic.Sender) {
-		if owner := g.Sender(address); owner != nil {
-			return owner
-		}
-	}
-	return in.Partner
-}
 
 // AddressesOf returns the forms in which an SBDH identifier may be configured: under its ISO 6523 scheme, and under
 // the EDIFACT and X12 qualifiers for the same scheme.
@@ -51,17 +36,20 @@ func AddressesOf(p edi.Party) []edi.Party {
 
 // checkReceiver reports an XML document that is addressed to another company. By default that is only a warning about
 // the SBDH receiver, because networks address a company by registration and VAT numbers that are rarely among its EDI
-// identifiers. A partner whose checks reject such documents has the addressee of a bare document checked too.
+// identifiers. A partner whose checks reject such documents has the addressee of a bare document checked too. A
+// document for another organisation is always rejected.
 func (g *Gateway) checkReceiver(p *part, addressee edi.Party) {
 	receiver, severity := p.ic.Recipient, edi.SeverityWarning
-	switch checks.Of(p.owner.Policy.Checks, checks.RecipientUnknown) {
-	case checks.Off:
+	switch action := checks.Of(p.owner.Policy.Checks, checks.RecipientUnknown); {
+	case p.to.excludes(p.owner.Organisation): // it was stored before the other organisation had the address
+		receiver, severity = p.to.address, edi.SeverityError
+	case action == checks.Off:
 		return
-	case checks.Refuse:
+	case action == checks.Refuse:
 		receiver, severity = cmp.Or(receiver, addressee), edi.SeverityError
 	}
 	ours := func(a edi.Party) bool { return g.IsOurs(p.owner.Organisation, a) }
-	if receiver.ID == "" || slices.ContainsFunc(AddressesOf(receiver), ours) {
+	if receiver.ID == "" || slices.ContainsFunc(AddressesOf(receiver), ours) && !p.to.excludes(p.owner.Organisation) {
 		return
 	}
 	p.ic.Errors = append(p.ic.Errors, &edi.Error{Code: checks.RecipientUnknown, Severity: severity,

@@ -55,7 +55,7 @@ func newRigOn(t testing.TB, pool *pgxpool.Pool) *rig {
 	people := &accounts.Store{Pool: pool}
 	r.Gateway = &gateway.Gateway{
 		Pool: pool, Formats: []gateway.Format{edifactFormat(), x12Format()}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
-		Sender: r.sender, Patience: 5 * time.Minute, // large deliveries are slow on a busy machine
+		Senders: r.sender, Patience: 5 * time.Minute, // large deliveries are slow on a busy machine
 		MaySpeakFor: func(by, owner *partners.Partner) bool {
 			return by.ID == owner.ID || slices.Contains(by.SpeaksFor, owner.ID)
 		},
@@ -90,13 +90,13 @@ func newRigOn(t testing.TB, pool *pgxpool.Pool) *rig {
 	return r
 }
 
-func (r *rig) sender(p edi.Party) *partners.Partner {
+func (r *rig) sender(p edi.Party) []*partners.Partner {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, by := range r.by {
 		for _, id := range by.Identifiers {
 			if id.ID == p.ID && id.Qualifier == p.Qualifier {
-				return by
+				return []*partners.Partner{by}
 			}
 		}
 	}

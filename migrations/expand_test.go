@@ -47,6 +47,8 @@ var contracted = map[string]map[string]string{"00068_packed_lines.sql": {
 	"rule purge: trigger earlier_release is new on a table that was there":     needsNewFeature,
 }, "00243_restore_marker.sql": {
 	"rule outgoing: trigger write_marker is new on a table that was there": "it only writes to another table",
+}, "00380_shared_addresses.sql": {
+	"rule partner_identifier: UNIQUE (qualifier, identifier) is gone": "no ON CONFLICT names it, and earlier releases check it in code",
 }}
 
 const needsNewFeature = "it refuses nothing until a feature is used that release 67662624 does not know"

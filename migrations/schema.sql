@@ -145,19 +145,19 @@ declare
     by_shipment constant jsonpath := '$[*] ? (@.level == 1 && (@.rule like_regex "despatch" || @.text like_regex "same shipment"))';
 begin
     return query
-    select 1, format(f.feature, array_to_string(f.names[1:10], ', ')
+    select f.level, format(f.feature, array_to_string(f.names[1:10], ', ')
         || case when cardinality(f.names) > 10 then format(' and %s more', cardinality(f.names) - 10) else '' end), f.remedy
     from (values
-        ('a route (partners %s)', 'remove route; an AS4 partner then needs as4.reply and send.as4',
+        (1, 'a route (partners %s)', 'remove route; an AS4 partner then needs as4.reply and send.as4',
             array(select partner_id from partner where jsonb_typeof(spec -> 'route') = 'object' order by 1)),
-        ('unparsed files (partners %s)', 'remove FILE from types',
+        (1, 'unparsed files (partners %s)', 'remove FILE from types',
             array(select partner_id from partner where spec -> 'types' ? 'FILE' order by 1)),
-        ('the delivery of originals (subscriptions %s)', 'let each subscription catch up, and delete it',
+        (1, 'the delivery of originals (subscriptions %s)', 'let each subscription catch up, and delete it',
             array(select name from subscription where spec ? 'originals' order by 1)),
-        ('payment_checks: off (partners %s)', 'switch the checks on, and let the payment projection catch up',
+        (1, 'payment_checks: off (partners %s)', 'switch the checks on, and let the payment projection catch up',
             array(select partner_id from partner_payment_checks where on_since is null or off_since is not null order by 1)),
         -- An invoice that has ended before any release keeps its row, but needs no further check.
-        ('work of accounts payable that is set aside (%s)', 'retry or reject the job_failed items of the work queue',
+        (1, 'work of accounts payable that is set aside (%s)', 'retry or reject the job_failed items of the work queue',
             array(select distinct s.subject || ' ' || s.subject_id from job_set_aside s
                 left join payment p on p.partner_id = s.partner_id and p.document_id = s.subject_id
                 left join document d on d.partner_id = s.partner_id and d.document_id = s.subject_id
@@ -165,16 +165,20 @@ begin
                     and (s.job in ('matching', 'payment') and d.class = 'invoice' and p.was_released is not true
                         and (p.status = 'rejected' or d.cancelled_by is not null or d.superseded_by is not null)) is not true
                 order by 1)),
-        ('a block by the balance of a shipment (invoices %s)', 'release or reject each invoice, or wait for its despatch advice',
+        (1, 'a block by the balance of a shipment (invoices %s)', 'release or reject each invoice, or wait for its despatch advice',
             array(select number from payment where attention and status = 'blocked' and reasons @? by_shipment order by 1)),
-        ('a block or wait by the orders of the ERP (invoices %s)', 'release or reject each invoice, or wait for its goods',
+        (1, 'a block or wait by the orders of the ERP (invoices %s)', 'release or reject each invoice, or wait for its goods',
             array(select number from payment where attention and status = 'blocked' and reasons @> '[{"level": 1}]'
                     and not reasons @? by_shipment
                 union select number from payment where status = 'pending' and reasons @> '[{"level": 1}]' order by 1)),
-        ('payment evidence that retention.records has deleted (partners %s)', 'this cannot be undone, so keep the newer release',
+        (1, 'payment evidence that retention.records has deleted (partners %s)', 'this cannot be undone, so keep the newer release',
             array(select partner_id from payment_horizon where class = 'records'
-                union select partner_id from partner_payment_checks where purged ? 'records' order by 1))
-    ) as f (feature, remedy, names)
+                union select partner_id from partner_payment_checks where purged ? 'records' order by 1)),
+        (2, 'an address that partners of several organisations share (partners %s)',
+            'remove the address from the identifiers of all but one of these partners',
+            array(select distinct a.partner_id from partner_identifier a join partner_identifier b using (qualifier, identifier)
+                where a.partner_id <> b.partner_id order by 1))
+    ) as f (level, feature, remedy, names)
     where cardinality(f.names) > 0;
 end
 $_$;
@@ -2608,9 +2612,6 @@ ALTER TABLE ONLY public.outgoing
     ADD CONSTRAINT outgoing_pkey PRIMARY KEY (id);
 
 ALTER TABLE ONLY public.partner_identifier
-    ADD CONSTRAINT partner_identifier_is_one_partners UNIQUE (qualifier, identifier);
-
-ALTER TABLE ONLY public.partner_identifier
     ADD CONSTRAINT partner_identifier_pkey PRIMARY KEY (partner_id, qualifier, identifier);
 
 ALTER TABLE ONLY public.partner_payment_checks
@@ -3400,13 +3401,13 @@ CREATE TRIGGER audit_entry_only_grows BEFORE DELETE OR UPDATE OR TRUNCATE ON pub
 
 CREATE TRIGGER delete_line INSTEAD OF DELETE ON public.document_line FOR EACH ROW EXECUTE FUNCTION public.document_line_delete();
 
-CREATE TRIGGER earlier_release BEFORE INSERT OR UPDATE OF expires_at ON public.api_token FOR EACH STATEMENT WHEN (((current_setting('application_name'::text) = 'edigw'::text) AND (COALESCE(current_setting('edigw.level'::text, true), ''::text) = ''::text))) EXECUTE FUNCTION public.refuse_earlier_release();
+CREATE TRIGGER earlier_release BEFORE INSERT OR UPDATE OF expires_at ON public.api_token FOR EACH STATEMENT WHEN (((current_setting('application_name'::text) = 'edigw'::text) AND (COALESCE(current_setting('edigw.level'::text, true), ''::text) = ANY (ARRAY[''::text, '1'::text])))) EXECUTE FUNCTION public.refuse_earlier_release();
 
-CREATE TRIGGER earlier_release BEFORE INSERT ON public.partner FOR EACH STATEMENT WHEN (((current_setting('application_name'::text) = 'edigw'::text) AND (COALESCE(current_setting('edigw.level'::text, true), ''::text) = ''::text))) EXECUTE FUNCTION public.refuse_earlier_release();
+CREATE TRIGGER earlier_release BEFORE INSERT ON public.partner FOR EACH STATEMENT WHEN (((current_setting('application_name'::text) = 'edigw'::text) AND (COALESCE(current_setting('edigw.level'::text, true), ''::text) = ANY (ARRAY[''::text, '1'::text])))) EXECUTE FUNCTION public.refuse_earlier_release();
 
-CREATE TRIGGER earlier_release BEFORE INSERT OR UPDATE OF status ON public.payment FOR EACH STATEMENT WHEN (((current_setting('application_name'::text) = 'edigw'::text) AND (COALESCE(current_setting('edigw.level'::text, true), ''::text) = ''::text))) EXECUTE FUNCTION public.refuse_earlier_release();
+CREATE TRIGGER earlier_release BEFORE INSERT OR UPDATE OF status ON public.payment FOR EACH STATEMENT WHEN (((current_setting('application_name'::text) = 'edigw'::text) AND (COALESCE(current_setting('edigw.level'::text, true), ''::text) = ANY (ARRAY[''::text, '1'::text])))) EXECUTE FUNCTION public.refuse_earlier_release();
 
-CREATE TRIGGER earlier_release BEFORE UPDATE OF lease_until ON public.purge FOR EACH STATEMENT WHEN (((current_setting('application_name'::text) = 'edigw'::text) AND (COALESCE(current_setting('edigw.level'::text, true), ''::text) = ''::text))) EXECUTE FUNCTION public.refuse_earlier_release();
+CREATE TRIGGER earlier_release BEFORE UPDATE OF lease_until ON public.purge FOR EACH STATEMENT WHEN (((current_setting('application_name'::text) = 'edigw'::text) AND (COALESCE(current_setting('edigw.level'::text, true), ''::text) = ANY (ARRAY[''::text, '1'::text])))) EXECUTE FUNCTION public.refuse_earlier_release();
 
 CREATE TRIGGER keep_order BEFORE DELETE ON public.match_document FOR EACH ROW WHEN (((old.class = 'order'::text) AND (old.outbound_id IS NOT NULL))) EXECUTE FUNCTION public.match_document_keep_order();
 

@@ -271,6 +271,7 @@ func (c *configuration) with(specs []Spec) (*configuration, Faults) {
 	faults = append(faults, after.keepStages(c, specs)...)
 	faults = append(faults, after.keepSafeguards(c, specs)...)
 	faults = append(faults, after.checkAS2Names(c, specs)...)
+	faults = append(faults, after.checkOwnAddresses(c, specs)...)
 	faults = append(faults, after.inherit(specs)...)
 	return after, append(faults, after.conflicts(specs)...)
 }

@@ -1,11 +1,26 @@
 package partners
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // owners maps a value that must be unique to the IDs that use it.
 type owners[K comparable] map[K][]string
 
 func (o owners[K]) add(key K, id string) { o[key] = append(o[key], id) }
+
+func (o owners[K]) addOnce(key K, id string) {
+	if !slices.Contains(o[key], id) {
+		o.add(key, id)
+	}
+}
+
+// senderAddress is a partner's address in an organisation.
+type senderAddress struct {
+	organisation string
+	Identifier
+}
 
 // other returns the first owner of key besides id.
 func (o owners[K]) other(key K, id string) (string, bool) {
@@ -20,7 +35,7 @@ func (o owners[K]) other(key K, id string) (string, bool) {
 // uniqueValues indexes the values that no two partners or organisations may share, so that checking n specs takes
 // linear time.
 type uniqueValues struct {
-	identifiers       owners[Identifier]
+	identifiers       owners[senderAddress]
 	as2Names          owners[[2]string] // by organisation and name
 	as4Pairs          owners[as4Pair]
 	declaredTokens    owners[string]      // by digest
@@ -31,7 +46,7 @@ type uniqueValues struct {
 
 func (c *configuration) uniqueValues() uniqueValues {
 	u := uniqueValues{
-		owners[Identifier]{}, owners[[2]string]{}, owners[as4Pair]{}, owners[string]{}, owners[string]{},
+		owners[senderAddress]{}, owners[[2]string]{}, owners[as4Pair]{}, owners[string]{}, owners[string]{},
 		map[string]Token{}, map[[2]string]Token{},
 	}
 	for id, o := range sorted(c.organisations) {
@@ -41,7 +56,7 @@ func (c *configuration) uniqueValues() uniqueValues {
 	}
 	for id, p := range sorted(c.partners) {
 		for _, address := range p.spec.Identifiers {
-			u.identifiers.add(address, id)
+			u.identifiers.add(senderAddress{p.spec.Organisation, address}, id)
 		}
 		for _, name := range p.spec.AS2.Names {
 			u.as2Names.add([2]string{p.spec.Organisation, name}, id)
@@ -99,7 +114,7 @@ func (c *configuration) checkReferences(spec Spec) (faults Faults) {
 func (u uniqueValues) checkAddresses(spec Spec) (faults Faults) {
 	p := spec.Partner
 	for _, address := range p.Identifiers {
-		if id, ok := u.identifiers.other(address, p.ID); ok {
+		if id, ok := u.identifiers.other(senderAddress{p.Organisation, address}, p.ID); ok {
 			faults = append(faults, spec.fault("identifiers", "%s belongs to partner %s", address, id))
 		}
 	}

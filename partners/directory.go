@@ -45,14 +45,15 @@ type view struct {
 	counter       int64
 	until         time.Time // when a grace period ends and a reload is due; zero if none is running
 	partners      map[string]*Partner
-	ordered       []*Partner              // by ID
-	bySender      map[Identifier]*Partner // by identifier, and by its caseless form
+	ordered       []*Partner                // by ID
+	bySender      map[Identifier][]*Partner // by identifier, and by its caseless form; ordered by ID
 	byAS2         map[as2Pair]*Partner
 	byAS4         map[as4Pair]*Partner
 	tokens        map[[32]byte]Token
 	organisations map[string]map[Identifier]bool
 	addresses     map[string][]Identifier // of each organisation, as configured
 	specs         map[string]*OrganisationSpec
+	own           ownAddresses
 }
 
 // Load reads the configuration from the database, even if its counter is unchanged, and replaces the snapshot.
@@ -72,13 +73,14 @@ func (d *Directory) load(ctx context.Context) error {
 	v := &view{
 		counter:       c.counter,
 		partners:      map[string]*Partner{},
-		bySender:      map[Identifier]*Partner{},
+		bySender:      map[Identifier][]*Partner{},
 		byAS2:         map[as2Pair]*Partner{},
 		byAS4:         map[as4Pair]*Partner{},
 		tokens:        map[[32]byte]Token{},
 		organisations: map[string]map[Identifier]bool{},
 		addresses:     map[string][]Identifier{},
 		specs:         c.organisations,
+		own:           indexOwnAddresses(c.organisations),
 	}
 	now := d.Store.now()
 	for id, p := range sorted(c.partners) {
@@ -88,9 +90,9 @@ func (d *Directory) load(ctx context.Context) error {
 			v.partners[id].Policy.Guides = old.Policy.Guides // they may have been compiled
 		}
 		for _, address := range p.spec.Identifiers {
-			v.bySender[address] = v.partners[id]
-			if folded, ok := address.caseless(); ok && (v.bySender[folded] == nil || id < v.bySender[folded].ID) {
-				v.bySender[folded] = v.partners[id]
+			v.bySender[address] = addForOrganisation(v.bySender[address], v.partners[id])
+			if folded, ok := address.caseless(); ok {
+				v.bySender[folded] = addForOrganisation(v.bySender[folded], v.partners[id])
 			}
 		}
 		if o := c.organisations[p.spec.Organisation]; o != nil {
@@ -234,30 +236,48 @@ func (d *Directory) ByToken(plain string) (p *Partner, ok bool) {
 	return v.partners[t.Partner], true
 }
 
-// BySender returns the partner with the given interchange address, or nil.
+// BySender returns the partners with the given interchange address: at most one of each organisation.
 //
 // The qualifier (0007, ISA05) is part of the address, so the same ID with the qualifiers 14 and ZZZ forms two
 // different addresses. Some partners use different qualifiers for test and production, or for X12 and EDIFACT, but the
 // gateway does not guess: a partner must list every address that it uses.
-func (d *Directory) BySender(p edi.Party) *Partner {
-	if v := d.current.Load(); v != nil {
-		address := Identifier{Qualifier: p.Qualifier, ID: p.ID}
-		folded, _ := address.caseless()
-		return cmp.Or(v.bySender[address], v.bySender[folded])
+func (d *Directory) BySender(p edi.Party) []*Partner {
+	v := d.current.Load()
+	if v == nil {
+		return nil
 	}
-	return nil
+	address := Identifier{Qualifier: p.Qualifier, ID: p.ID}
+	found := slices.Clone(v.bySender[address])
+	if folded, ok := address.caseless(); ok {
+		for _, other := range v.bySender[folded] {
+			found = addForOrganisation(found, other)
+		}
+	}
+	return found
+}
+
+// addForOrganisation appends p to list, unless list has a partner of its organisation.
+func addForOrganisation(list []*Partner, p *Partner) []*Partner {
+	if slices.ContainsFunc(list, func(q *Partner) bool { return q.Organisation == p.Organisation }) {
+		return list
+	}
+	return append(list, p)
 }
 
 // IsOurs reports whether p is an address of the organisation. An organisation without identifiers accepts every
-// recipient, and an unknown organisation accepts none.
+// recipient except the other organisations, and an unknown organisation accepts none.
 func (d *Directory) IsOurs(organisation string, p edi.Party) bool {
 	v := d.current.Load()
 	if v == nil {
 		return false
 	}
 	ids, known := v.organisations[organisation]
+	if known && len(ids) == 0 {
+		owners := d.Addressed(p)
+		return len(owners) == 0 || slices.Contains(owners, organisation)
+	}
 	folded, _ := Identifier{Qualifier: p.Qualifier, ID: p.ID}.caseless()
-	return known && (len(ids) == 0 || ids[folded])
+	return ids[folded]
 }
 
 // Addresses returns the identifiers of an organisation, in the configured order.

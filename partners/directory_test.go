@@ -317,7 +317,7 @@ func TestDirectory(t *testing.T) {
 			{}:                                     "nobody",
 		} {
 			got := "nobody"
-			if p := d.BySender(party); p != nil {
+			for _, p := range d.BySender(party) {
 				got = p.ID
 			}
 			if got != want {
@@ -434,8 +434,12 @@ func TestReadsDuringReloads(t *testing.T) {
 	for range 2 {
 		readers.Go(func() {
 			for ; ctx.Err() == nil; time.Sleep(time.Microsecond) {
-				p := d.BySender(edi.Party{ID: "A"})
-				if p == nil || p.Policy.Attempts != int(p.Revision) && p.Revision > 1 || whose(d, plain) != "acme" {
+				found := d.BySender(edi.Party{ID: "A"})
+				if len(found) != 1 {
+					t.Errorf("got %+v", found)
+					return
+				}
+				if p := found[0]; p.Policy.Attempts != int(p.Revision) && p.Revision > 1 || whose(d, plain) != "acme" {
 					t.Errorf("got %+v", p)
 					return
 				}

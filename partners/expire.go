@@ -10,7 +10,7 @@ import (
 
 // ExpireRevisions clears the revisions that were superseded before the sweep's cutoff. A cleared revision is no longer
 // in the history. It keeps the organisation and the retention periods, which still apply to stored data, and the
-// identifiers that another partner has taken over; see Partner.Predecessors.
+// identifiers that another partner of its organisation has taken over; see Partner.Predecessors.
 func ExpireRevisions(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Count, error) {
 	return expiry.Rows{
 		Table: "partner_revision",
@@ -19,7 +19,8 @@ func ExpireRevisions(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.C
 		Set: `expired = true, cause = '', applied_by = '', spec = jsonb_strip_nulls(jsonb_build_object(
 			'id', t.partner_id, 'organisation', t.spec -> 'organisation', 'retention', t.spec -> 'retention', 'identifiers', (
 				select jsonb_agg(address) from jsonb_path_query(t.spec, '$.identifiers[*]') as address
-				where exists (select from partner_identifier i
+				where exists (select from partner_identifier i join partner heir using (partner_id)
+					join partner former on former.partner_id = t.partner_id and former.organisation_id = heir.organisation_id
 					where i.partner_id <> t.partner_id and i.qualifier = address ->> 'qualifier' and i.identifier = address ->> 'id'))))`,
 	}.Expire(ctx, tx, s)
 }

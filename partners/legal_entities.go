@@ -50,9 +50,5 @@ func (s *OrganisationSpec) recipients() []Identifier {
 	if len(s.Identifiers) == 0 {
 		return nil
 	}
-	all := slices.Clone(s.Identifiers)
-	for _, e := range s.LegalEntities {
-		all = append(all, e.Identifiers...)
-	}
-	return all
+	return s.addresses()
 }

@@ -30,7 +30,7 @@ type Partner struct {
 	Organisation string    // the organisation that receives its plain HTTP deliveries
 	Identifiers  []Identifier
 	SpeaksFor    []string // partners whose interchanges it may deliver, as a VAN does
-	Predecessors []string // IDs of former owners of any of this partner's identifiers; their documents are included in duplicate detection
+	Predecessors []string // its organisation's former owners of its identifiers; duplicate detection includes their documents
 
 	PaymentChecksOff   bool      // its organisation has payment_checks: off
 	PaymentChecksSince time.Time // when they were last switched on; zero if they are off or have never been off

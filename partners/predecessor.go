@@ -9,7 +9,8 @@ import (
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
-// loadPredecessors fills in Partner.Predecessors and Partner.FormerOrganisations from the revision history.
+// loadPredecessors fills in Partner.Predecessors and Partner.FormerOrganisations from the revision history. A
+// predecessor belongs to the same organisation, because evidence about a supplier never spans organisations.
 func (s *Store) loadPredecessors(ctx context.Context, partners map[string]*Partner) error {
 	rows, err := s.Pool.Query(ctx, `
 		select distinct r.partner_id, a.address->>'qualifier', a.address->>'id'
@@ -18,16 +19,19 @@ func (s *Store) loadPredecessors(ctx context.Context, partners map[string]*Partn
 	if err != nil {
 		return fmt.Errorf("read former identifiers: %w", err)
 	}
-	owners := map[Identifier]*Partner{}
+	owners := map[senderAddress]*Partner{}
 	for _, p := range partners {
 		for _, address := range p.Identifiers {
-			owners[address] = p
+			owners[senderAddress{p.Organisation, address}] = p
 		}
 	}
 	var former string
 	var address Identifier
 	_, err = pgx.ForEachRow(rows, []any{&former, &address.Qualifier, &address.ID}, func() error {
-		p := owners[address]
+		if partners[former] == nil { // it was created after the snapshot
+			return nil
+		}
+		p := owners[senderAddress{partners[former].Organisation, address}]
 		if p != nil && p.ID != former && (len(p.Predecessors) == 0 || p.Predecessors[len(p.Predecessors)-1] != former) {
 			p.Predecessors = append(p.Predecessors, former)
 		}

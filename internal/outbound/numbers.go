@@ -118,12 +118,18 @@ func (s *Store) addressee(m *Message) *partners.Partner {
 		return &partners.Partner{ID: m.Partner}
 	}
 	address := partners.Identifier{Qualifier: m.Recipient.Qualifier, ID: m.Recipient.ID}
+	if slices.Contains(p.Identifiers, address) {
+		return p
+	}
+	addressee := p
 	for _, id := range p.SpeaksFor {
 		if behind := s.Partner(id); behind != nil && slices.Contains(behind.Identifiers, address) {
-			return behind
+			if addressee = behind; behind.Organisation == p.Organisation { // other organisations may know the address too
+				break
+			}
 		}
 	}
-	return p
+	return addressee
 }
 
 func topRange(addressee *partners.Partner, syntax string) (from int64, used bool) {

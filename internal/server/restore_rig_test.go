@@ -31,11 +31,11 @@ const (
 	otherAccount   = "GB82WEST12345698765432"
 	acmeGLN        = "9520001000010"
 	restoredConfig = `
-{kind: Organisation, id: north, identifiers: [{qualifier: "14", id: "9520002000019"}]}
+{kind: Organisation, id: %[1]s, identifiers: [{qualifier: "14", id: "9520002000019"}]}
 ---
-{kind: Organisation, id: south, identifiers: [{qualifier: "14", id: "9520002000019"}]}
+{kind: Organisation, id: %[2]s, identifiers: [{qualifier: ZZ, id: %[2]s}]}
 ---
-{kind: Partner, id: acme, organisation: %s, identifiers: [{qualifier: "14", id: "` + acmeGLN + `"}], four_eyes: "off",
+{kind: Partner, id: acme, organisation: %[1]s, identifiers: [{qualifier: "14", id: "` + acmeGLN + `"}], four_eyes: "off",
   on_drift: hold, documents: {opt_in: [order]}, send: {by: folder}}
 `
 )
@@ -104,9 +104,11 @@ func (s *site) stop() {
 	s.servers = nil
 }
 
+// configure moves acme, and the address that it sends to, to north or south.
 func (s *site) configure(organisation string) {
+	other := map[string]string{"north": "south", "south": "north"}[organisation]
 	_, err := s.servers[0].Admin.Apply(s.t.Context(), accounts.Identity{Person: "test", Role: accounts.Admin},
-		fmt.Appendf(nil, restoredConfig, organisation), nil, partners.ByFile)
+		fmt.Appendf(nil, restoredConfig, organisation, other), nil, partners.ByFile)
 	s.check(err)
 }
 

@@ -278,7 +278,7 @@ func (s *Server) newGateway() (err error) {
 		SpoolDir: c.SpoolDir, Recent: s.responseCacheSize(),
 		Formats: formats.All(c.Tables), Handlers: documents.Handlers(), JudgeAccounts: payables.JudgeAccounts,
 		Partner: directory.Partner, Partners: directory.Partners,
-		Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
+		Senders: directory.BySender, Organisations: directory, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(directory.Counter()) },
 		Audit:          s.Admin.recordAct, Numbers: &journal.Numbers{Pool: pool}, Later: s.journal,
 		Now: s.clock.Now, NewID: s.clock.NewID, Log: s.log, Tracer: s.tracer,

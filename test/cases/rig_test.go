@@ -122,7 +122,7 @@ func newRigFrom(t *testing.T, from, settings string) *rig {
 func (r *rig) newGateway(log *slog.Logger, now func() time.Time) *gateway.Gateway {
 	return &gateway.Gateway{
 		Pool: r.pool, Formats: []gateway.Format{edifactFormat, x12Format}, Handlers: documents.Handlers(), Log: log,
-		Partner: r.directory.Partner, Sender: r.directory.BySender, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
+		Partner: r.directory.Partner, Senders: r.directory.BySender, Organisations: r.directory, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.directory.Counter()) },
 		Numbers:        &journal.Numbers{Pool: r.pool}, Later: r.later, Now: now,
 		NewID: r.newID,

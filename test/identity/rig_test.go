@@ -43,7 +43,7 @@ func newRig(t *testing.T) *rig {
 	r.Gateway = &gateway.Gateway{
 		Pool: pool, Formats: formats.All(nil), Handlers: documents.Handlers(), Log: log,
 		Patience: 5 * time.Minute, Wait: 5 * time.Minute,
-		Sender:         func(edi.Party) *partners.Partner { return r.partner },
+		Senders:        func(edi.Party) []*partners.Partner { return []*partners.Partner{r.partner} },
 		Partner:        func(string) *partners.Partner { return r.partner },
 		MaySpeakFor:    func(_, _ *partners.Partner) bool { return true },
 		IsOurs:         func(string, edi.Party) bool { return true },

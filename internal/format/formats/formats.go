@@ -52,6 +52,7 @@ func XML() gateway.Format {
 	other := EDIFACT(nil).Split // describes and skips bytes that belong to no interchange
 	return gateway.Format{
 		Name: edi.SyntaxXML, Leads: xmldoc.Leads, Supports: xmldoc.Supported, Measure: measureXML, MapGuided: guide.Map,
+		Recipients: xmlRecipients,
 		Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
 			return xmldoc.Split(p, from, func() (*edi.Interchange, error) { return other(p, from, o) })
 		},
@@ -67,10 +68,14 @@ func XML() gateway.Format {
 	}
 }
 
+func xmlRecipients(p *edi.Payload, ic *edi.Interchange) ([]edi.Party, error) {
+	return xmldoc.Recipients(p, ic.Offset, ic.Length)
+}
+
 // File returns the format of files that are not parsed, such as CSV. They have no functional acknowledgement.
 func File() gateway.Format {
 	return gateway.Format{
-		Name: msgtype.FileSyntax, Leads: func([]byte) bool { return false }, Accepts: unparsed.Accepts,
+		Name: msgtype.FileSyntax, Leads: func([]byte) bool { return false }, Accepts: unparsed.Accepts, Recipients: xmlRecipients,
 		Split: func(p *edi.Payload, from int64, _ gateway.Reading) (*edi.Interchange, error) {
 			return unparsed.Split(p, from)
 		},

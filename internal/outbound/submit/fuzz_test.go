@@ -18,7 +18,7 @@ import (
 type onePartner struct{ partner *partners.Partner }
 
 func (d onePartner) Partner(string) *partners.Partner       { return d.partner }
-func (d onePartner) BySender(edi.Party) *partners.Partner   { return d.partner }
+func (d onePartner) BySender(edi.Party) []*partners.Partner { return []*partners.Partner{d.partner} }
 func (d onePartner) IsOurs(string, edi.Party) bool          { return true }
 func (d onePartner) Addresses(string) []partners.Identifier { return d.partner.Identifiers }
 

@@ -124,17 +124,14 @@ func (j *job) bareUTF16(p *edi.Payload) (*gateway.Spooled, error) {
 
 // selectPartner checks that the interchange is addressed to the partner, or finds the partner by its address.
 func (j *job) selectPartner(ic *edi.Interchange) error {
-	addressee := j.Directory.BySender(ic.Recipient)
-	if ic.Syntax == edi.SyntaxXML {
-		for _, address := range gateway.AddressesOf(ic.Recipient) {
-			if addressee = j.Directory.BySender(address); addressee != nil {
-				break
-			}
-		}
-	}
+	candidates := gateway.PartnersAt(j.Directory.BySender, gateway.FormsOf(ic, ic.Recipient)...)
+	addressee := j.addresseeAmong(candidates, ic)
 	switch p := j.partner; {
 	case p == nil && ic.Recipient.ID == "":
 		return notConfigured("The document does not name its recipient in an envelope. Name the partner in the submission.")
+	case p == nil && addressee == nil && len(candidates) > 1:
+		return notConfigured("Several organisations have a partner with the recipient address %s, and the sender %q does not "+
+			"select one. Correct the envelope, or name the partner in the submission.", address(ic.Recipient), address(ic.Sender))
 	case p == nil && addressee == nil:
 		return notConfigured("No partner has the recipient address %s. Add it to a partner's identifiers.", address(ic.Recipient))
 	case p == nil:
@@ -143,6 +140,9 @@ func (j *job) selectPartner(ic *edi.Interchange) error {
 		return nil
 	case addressee != nil && addressee.ID != p.ID && !slices.Contains(p.SpeaksFor, addressee.ID):
 		return invalid("The recipient %s is partner %s, not %s. Correct the envelope or the partner.", address(ic.Recipient), addressee.ID, p.ID)
+	case addressee == nil && len(candidates) > 1:
+		return invalid("The recipient %s is a partner of several organisations, but not of %s. Submit the interchange for "+
+			"one of those partners, such as %s.", address(ic.Recipient), p.Organisation, candidates[0].ID)
 	case addressee == nil && ic.Syntax != edi.SyntaxXML && !is(p.Send.To, ic.Recipient):
 		return invalid("The recipient %s is not an address of partner %s. Correct the envelope, or add the address to the "+
 			"partner's identifiers.", address(ic.Recipient), p.ID)
@@ -154,11 +154,41 @@ func (j *job) selectPartner(ic *edi.Interchange) error {
 	if err := checkChannel(p); err != nil {
 		return err
 	}
-	if ic.Syntax != edi.SyntaxXML && !j.Directory.IsOurs(p.Organisation, ic.Sender) && !is(p.Send.From, ic.Sender) {
-		return invalid("The sender %s is not an address of organisation %s. Correct the envelope, or add the address to the "+
-			"organisation's identifiers.", address(ic.Sender), p.Organisation)
+	if ic.Syntax == edi.SyntaxXML || j.sendsAs(p, ic) || len(candidates) == 1 && j.sendsAs(addressee, ic) {
+		return nil
 	}
-	return nil
+	for _, other := range candidates {
+		if j.sendsAs(other, ic) {
+			return invalid("The sender %s is an address of organisation %s, not of %s. Submit the interchange for partner %s.",
+				address(ic.Sender), other.Organisation, p.Organisation, other.ID)
+		}
+	}
+	return invalid("The sender %s is not an address of organisation %s. Correct the envelope, or add the address to the "+
+		"organisation's identifiers.", address(ic.Sender), p.Organisation)
+}
+
+// addresseeAmong chooses among the partners of several organisations that have the recipient address of ic. The
+// organisation is that of the named partner, or else that of the sender. The result is nil if neither selects one.
+func (j *job) addresseeAmong(candidates []*partners.Partner, ic *edi.Interchange) *partners.Partner {
+	if len(candidates) > 1 {
+		candidates = slices.DeleteFunc(slices.Clone(candidates), func(p *partners.Partner) bool {
+			if j.partner != nil {
+				return p.Organisation != j.partner.Organisation
+			}
+			return !j.sendsAs(p, ic)
+		})
+	}
+	if len(candidates) != 1 {
+		return nil
+	}
+	return candidates[0]
+}
+
+// sendsAs reports whether the organisation of p uses the sender address of ic.
+func (j *job) sendsAs(p *partners.Partner, ic *edi.Interchange) bool {
+	return slices.ContainsFunc(gateway.FormsOf(ic, ic.Sender), func(sender edi.Party) bool {
+		return j.Directory.IsOurs(p.Organisation, sender) || is(p.Send.From, sender)
+	})
 }
 
 func checkChannel(p *partners.Partner) error {

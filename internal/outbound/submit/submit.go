@@ -28,7 +28,7 @@ const maxKeyLength = 255
 // Directory is the part of partners.Directory that submission needs.
 type Directory interface {
 	Partner(id string) *partners.Partner
-	BySender(address edi.Party) *partners.Partner
+	BySender(address edi.Party) []*partners.Partner
 	IsOurs(organisation string, address edi.Party) bool
 	Addresses(organisation string) []partners.Identifier
 }

@@ -1,6 +1,7 @@
 package rollback_test
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 
@@ -13,6 +14,12 @@ import (
 
 const (
 	id = `'00000000-0000-0000-0000-000000000001'`
+
+	sharedAddress = `
+		insert into organisation (organisation_id, spec, revision, applied_at) values ('south', '{}', 1, now());
+		insert into partner (partner_id, organisation_id, revision, connected_on, spec, earlier_keys, applied_at)
+		values ('acme-south', 'south', 1, now(), '{}', '[]', now());
+		insert into partner_identifier select partner_id, 'ZZ', 'ACME' from partner`
 
 	setAside = `insert into job_set_aside (job, subject_id, subject, partner_id, error) values ('matching', ` + id + `, 'document', 'acme', '');`
 	rejected = `
@@ -42,6 +49,7 @@ func TestOnlyAnEarlierReleaseIsRefusedWhileAFeatureIsInUse(t *testing.T) {
 		"checks on, but not caught up": {`insert into partner_payment_checks (partner_id, off_since, on_since) values ('acme', now(), now())`,
 			"payment_checks"},
 		"checks on again":                    {`insert into partner_payment_checks (partner_id, on_since) values ('acme', now())`, ""},
+		"a shared address":                   {sharedAddress, "share (partners acme, acme-south)"},
 		"set aside":                          {setAside, "set aside"},
 		"set aside and rejected":             {setAside + rejected, ""},
 		"set aside, rejected after release":  {setAside + rejected + `update payment set was_released = true`, "set aside"},
@@ -69,7 +77,11 @@ func TestOnlyAnEarlierReleaseIsRefusedWhileAFeatureIsInUse(t *testing.T) {
 				t.Errorf("features: %v, %v", unknown, err)
 			}
 			for _, write := range guarded {
-				for _, session := range []string{`set local application_name = 'psql'`, `set local application_name = 'edigw'; set local edigw.level = 1`} {
+				const edigw = `set local application_name = 'edigw'; set local edigw.level = `
+				if err := try(t, tx, edigw+"1;"+write); pgtx.HasState(err, "23001") != (c.sql == sharedAddress) || err != nil && c.sql != sharedAddress {
+					t.Errorf("release 0.9: %s: %v", write, err)
+				}
+				for _, session := range []string{`set local application_name = 'psql'`, edigw + strconv.Itoa(rollback.Level)} {
 					if err := try(t, tx, session+";"+write); err != nil {
 						t.Errorf("%s; %s: %v", session, write, err)
 					}

@@ -242,7 +242,7 @@ func New(t *testing.T) *Rig {
 	}
 	r.Gateway = &gateway.Gateway{
 		Pool: r.Pool, Formats: []gateway.Format{edifactFormat}, Handlers: documents.Handlers(), Log: log,
-		Sender: r.Directory.BySender, MaySpeakFor: r.Directory.MaySpeakFor, IsOurs: r.Directory.IsOurs,
+		Senders: r.Directory.BySender, Organisations: r.Directory, MaySpeakFor: r.Directory.MaySpeakFor, IsOurs: r.Directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.Directory.Counter()) },
 		Numbers:        &journal.Numbers{Pool: r.Pool}, Later: &journal.Batch{Pool: r.Pool, Log: log, Also: gateway.LastDeliveries},
 		Partner: r.Directory.Partner, Partners: r.Directory.Partners, JudgeAccounts: payables.JudgeAccounts,

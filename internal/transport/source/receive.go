@@ -257,7 +257,12 @@ func (e *Env) partnerBySender(payload *edi.Payload, line *gateway.Line) (string,
 		return "", &RefusedError{Reason: ReasonUnknownPartner, Detail: "the XML document or PDF has no SBDH that names its sender; " +
 			"add one, select the partner with partner_header, or give the partner a source of its own"}
 	}
+	// If the recipient selects no partner, any with the sender's address can deliver, so that the gateway records the rejection.
+	senders := g.SendersOf(ic)
 	if owner := g.SenderOf(ic); owner != nil {
+		senders = slices.Insert(senders, 0, owner)
+	}
+	for _, owner := range senders {
 		if slices.Contains(e.Spec.Partners, owner.ID) {
 			return owner.ID, nil
 		}
@@ -266,7 +271,9 @@ func (e *Env) partnerBySender(payload *edi.Payload, line *gateway.Line) (string,
 				return id, nil
 			}
 		}
-		line.Claimed = owner.ID
+	}
+	if len(senders) > 0 {
+		line.Claimed = senders[0].ID
 	}
 	return "", &RefusedError{Reason: ReasonUnknownPartner,
 		Detail: fmt.Sprintf("sender %.40q with qualifier %.10q is not one of the source's partners", ic.Sender.ID, ic.Sender.Qualifier)}

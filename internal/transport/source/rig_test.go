@@ -78,7 +78,7 @@ func newRig(t *testing.T) *rig {
 	t.Cleanup(later.Stop)
 	g := &gateway.Gateway{
 		Pool: pool, Spool: &gateway.Spool{}, Formats: formats.All(nil), Handlers: documents.Handlers(), Log: log,
-		Partner: directory.Partner, Sender: directory.BySender, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
+		Partner: directory.Partner, Senders: directory.BySender, Organisations: directory, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return 1 }, Numbers: &journal.Numbers{Pool: pool}, Later: later,
 		Now: clock.Now, NewID: clock.NewID, Wait: time.Minute, Patience: 2 * time.Minute,
 	}

@@ -77,7 +77,7 @@ func newRigOn(t *testing.T, pool *pgxpool.Pool, settings string) *rig {
 	r.configure(settings)
 	d, numbers := r.directory, &journal.Numbers{Pool: r.pool}
 	r.gateway = &gateway.Gateway{Pool: r.pool, Formats: formats.All(nil), Handlers: documents.Handlers(), Log: log,
-		Sender: d.BySender, MaySpeakFor: d.MaySpeakFor, IsOurs: d.IsOurs, Partner: d.Partner, ConfigRevision: func() int32 { return 1 },
+		Senders: d.BySender, Organisations: d, MaySpeakFor: d.MaySpeakFor, IsOurs: d.IsOurs, Partner: d.Partner, ConfigRevision: func() int32 { return 1 },
 		Numbers: numbers, Later: &journal.Batch{Pool: r.pool, Log: log}, Now: time.Now, NewID: newID, Wait: time.Minute}
 	store := &outbound.Store{Pool: r.pool, Numbers: numbers, Partner: d.Partner, NewID: newID,
 		Now: func() time.Time { return time.Now().Add(time.Duration(r.ahead.Load())) }}

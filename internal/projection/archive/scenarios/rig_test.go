@@ -51,7 +51,7 @@ func newRig(t *testing.T, location, retention string) *rig {
 		open: func(location string) (objects.Store, error) { return objects.Folder(location), nil }}
 	r.directory = &partners.Directory{Store: r.store}
 	r.gateway = &gateway.Gateway{Pool: r.Pool, Formats: formats.All(nil), Handlers: documents.Handlers(),
-		Partner: r.directory.Partner, Sender: r.directory.BySender, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
+		Partner: r.directory.Partner, Senders: r.directory.BySender, Organisations: r.directory, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.directory.Counter()) }, Numbers: &journal.Numbers{Pool: r.Pool},
 		Now: clock.Now, NewID: clock.NewID, Log: slog.New(slog.DiscardHandler)}
 	r.configure(retention)
