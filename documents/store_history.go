@@ -15,6 +15,10 @@ const (
 	isOrphan = `(function_code in ('1', '5', '17', '18') and supersedes is null)`
 )
 
+// Only the index document_issuer gives this order. The ranges keep the planner from dropping its leading column.
+const latestOfIssuer = `partner_id = $1 and ` + issuerKey + ` >= left($2, 100) and ` + issuerKey + ` <= left($2, 100)
+	order by ` + issuerKey + ` desc, document_id desc limit $3`
+
 func queueCandidatesOf(b *pgx.Batch, found func(*Candidate), sql string, args ...any) {
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
 		return scanCandidates(rows, func(_ int, c *Candidate) { found(c) })
@@ -36,11 +40,27 @@ func QueueIssuers(b *pgx.Batch, partner string, limit int, found func(*Candidate
 
 // QueueOfIssuer queues a lookup of a partner's latest documents with an issuer key, live or not.
 func QueueOfIssuer(b *pgx.Batch, partner, key string, limit int, found func(*Candidate)) {
-	// Only the index document_issuer gives this order. The ranges keep the planner from dropping its leading column.
-	queueCandidatesOf(b, found, `
-		select 0, `+candidateColumns+` from document
-		where partner_id = $1 and `+issuerKey+` >= left($2, 100) and `+issuerKey+` <= left($2, 100)
-		order by `+issuerKey+` desc, document_id desc limit $3`, partner, key, limit)
+	queueCandidatesOf(b, found, `select 0, `+candidateColumns+` from document where `+latestOfIssuer, partner, key, limit)
+}
+
+// Listed is a live document, with the few values that are cheap to read for many.
+type Listed struct {
+	ID                               uuid.UUID
+	Class, OrderReference, IssueDate string
+	Rows                             int // its lines and packages
+}
+
+// QueueListed queues a lookup of a partner's latest live documents with an issuer key, newest first.
+func QueueListed(b *pgx.Batch, partner, key string, limit int, found func([]Listed)) {
+	b.Queue(`
+		select document_id, class, coalesce(order_reference, ''), coalesce(to_char(issue_date::timestamp, 'YYYY-MM-DD'), ''),
+			line_count + package_count
+		from document where superseded_by is null and cancelled_by is null and `+latestOfIssuer, partner, key, limit,
+	).Query(func(rows pgx.Rows) error {
+		list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[Listed])
+		found(list)
+		return err
+	})
 }
 
 // QueueOfOrder queues a lookup of a partner's live documents of a class that cite an order in their header.
@@ -52,9 +72,12 @@ func QueueOfOrder(b *pgx.Batch, partner, class, order string, limit int, found f
 		limit $4`, partner, order, class, limit)
 }
 
-// QueueCandidate queues a lookup of one document.
-func QueueCandidate(b *pgx.Batch, partner string, id uuid.UUID, found func(*Candidate)) {
-	queueCandidatesOf(b, found, `select 0, `+candidateColumns+` from document where partner_id = $1 and document_id = $2`, partner, id)
+// QueueCandidatesByID queues a lookup of some of a partner's documents.
+func QueueCandidatesByID(b *pgx.Batch, partner string, ids []uuid.UUID, found func(*Candidate)) {
+	queueCandidatesOf(b, found, `
+		select 0, d.* from unnest($2::uuid[]) as k (id)
+		cross join lateral (select `+candidateColumns+` from document where partner_id = $1 and document_id = k.id offset 0) as d`,
+		partner, ids)
 }
 
 // QueueStamps queues a lookup of the key and stamp of a partner's latest interchanges that have documents. The IDs of the

@@ -235,6 +235,8 @@ type EndedDocument struct {
 	Partner string    `json:"partner"`
 	Number  string    `json:"number"`
 	Issuer  string    `json:"issuer,omitempty"` // its name, or else its identifier
+
+	Cancelled bool `json:"cancelled,omitempty"` // no other version takes its place
 }
 
 // RefusalCode classifies a Refusal.

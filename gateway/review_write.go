@@ -131,7 +131,7 @@ func (x *decisionTask) nameEnded(ctx context.Context, tx *pgtx.Tx) error {
 		}
 		d := &stored[0].Document
 		x.result.Ended = append(x.result.Ended,
-			EndedDocument{ID: e.Old, Partner: e.Partner, Number: d.Number, Issuer: issuerName(d)})
+			EndedDocument{ID: e.Old, Partner: e.Partner, Number: d.Number, Issuer: issuerName(d), Cancelled: e.Cancel})
 	}
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/partners"
@@ -28,9 +29,9 @@ var unlocated = map[string]string{
 	"begin":                                "a transaction's begin",
 	"commit":                               "a transaction's end",
 	"rollback":                             "a transaction's end",
-	"select current_setting('synchronous_standby_names') <> ''":                                                      "whether COMMIT waits for a standby",
-	"select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_bitmapscan', 'off', true)": "planner settings",
-	"select set_config('plan_cache_mode', null, true), set_config('enable_bitmapscan', null, true)":                  "planner settings",
+	"select current_setting('synchronous_standby_names') <> ''":                                                                             "whether COMMIT waits for a standby",
+	"select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_bitmapscan', 'off', true), " + dedup.ShareIssuers: "planner settings, and locks whose keys include the partner",
+	"select set_config('plan_cache_mode', null, true), set_config('enable_bitmapscan', null, true)":                                         "planner settings",
 
 	"set local lock_timeout = '20ms'":                          "a setting of the transaction",
 	"reset lock_timeout":                                       "a setting of the session",

@@ -42,7 +42,7 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.must(nil, "users", "role", "anna", "admin")
 	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
 	o.expect("anna as admin", exitFailed, "a different person must approve", "drift", "approve", alert)
-	o.expect("bert", exitOK, "resolved\n  1 document is posted.\n  1 earlier document is superseded.", "drift", "approve", "RG-1")
+	o.expect("bert", exitOK, "resolved\n  1 document is posted.\n  1 earlier document is no longer in force.", "drift", "approve", "RG-1")
 	o.expect("vera", exitOK, "Drift "+alert, "drift", "show", "RG-1")
 	o.expect("anna", exitOK, "129.01", "documents", "show", "RG-1")
 	o.expect("anna", exitUsage, "2 documents have the number", "documents", "report", "RG-1", "paid")

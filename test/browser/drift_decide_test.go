@@ -43,12 +43,12 @@ func TestDriftEachDecision(t *testing.T) {
 	}{
 		{"keep_original", despatch("1", driftFewer...),
 			"No document is posted or changed. Document: LS-1 from Papierwerk Lindau GmbH. The drift is closed.", 0},
-		{"replace", despatch("2", driftFewer...), "1 document is posted. 1 earlier document is superseded.", 1},
+		{"replace", despatch("2", driftFewer...), "1 document is posted. 1 earlier document is no longer in force.", 1},
 		{"process_as_new", otherShipment("3"), "1 document is posted. Document: LS-31 from Papierwerk Lindau GmbH. The drift is closed.", 1},
 		{"complete", despatch("4", "UNZ+1", second+"UNZ+2"), "1 document is posted. 1 message is a duplicate", 1},
 		{"reject_and_notify", despatch("5", driftFewer...), "1 rejection notice", 0},
 		{"keep_original", held("81"), "1 rejection notice", 0},
-		{"replace", held("82"), "1 document is posted. 1 earlier document is superseded.", 1},
+		{"replace", held("82"), "1 document is posted. 1 earlier document is no longer in force.", 1},
 		{"process_as_new", held("83"), "1 document is posted.", 1},
 		{"reject_and_notify", held("84"), "1 rejection notice", 0},
 		{"process", s.driftOfTransport("6"), "1 document is posted.", 1},
@@ -98,7 +98,7 @@ func TestDriftFourEyes(t *testing.T) {
 	propose := func(note string) {
 		first.follow("#payloads a")
 		first.fill("#decide", "decision", "replace", "reason", "corrected", "note", note)
-		first.sees("1 earlier document is superseded", "until a second person approves")
+		first.sees("1 earlier document is no longer in force", "until a second person approves")
 		first.submit("#decide")
 	}
 	propose("by phone")

@@ -35,7 +35,11 @@ func Describe(r *gateway.Ruling, forwarders Forwarders) (sentences []string) {
 	}
 	sentences = append(sentences, api.DescribeNames(r.Names)...)
 	for _, d := range r.Ended {
-		sentences = append(sentences, locale.Say("drift.effect.ended", d.Number, cmp.Or(d.Issuer, d.Partner), d.Partner))
+		key := "drift.effect.ended"
+		if d.Cancelled {
+			key = "drift.effect.ended_by_cancellation"
+		}
+		sentences = append(sentences, locale.Say(key, d.Number, cmp.Or(d.Issuer, d.Partner), d.Partner))
 	}
 	if len(r.Omitted) > 0 {
 		sentences = append(sentences, locale.Say("drift.effect.omitted", strings.Join(r.Omitted, ", ")))

@@ -163,6 +163,13 @@ func (f *Facts) CitesOtherOrder(order string) bool {
 	return !msgtype.ClassOf(f.Class).FromBuyer() && compareOrders(f.order, reference(order)) == differ
 }
 
+// IsNear reports whether a document of the given date is recent enough to be the original of a correction that does not name it.
+func (f *Facts) IsNear(date string) bool {
+	p := pair{e: &Facts{}, l: f, days: daysBetween(date, f.Date)}
+	p.e.Date = date
+	return p.near()
+}
+
 // Citations returns the numbers of the other documents that a correction cites in its header, as they were sent.
 func (f *Facts) Citations() (numbers []string) {
 	for _, c := range f.cites {

@@ -39,6 +39,10 @@ type Evidence struct {
 
 	PartlyCompared bool // a despatch advice with the same goods may be missing from Candidates
 
+	// OriginalMayBeMissed is set for a correction if a live document that could be its original may be missing from Candidates,
+	// because its issuer has too many, or one is arriving in another transaction.
+	OriginalMayBeMissed bool
+
 	Twin           *Ref // a live document that differs only in its number
 	NewAccount     bool // the supplier is known, and one of its bank accounts is not
 	HoldTwin       bool // the partner's checks hold an invoice that has a twin, or a reused control reference suggests a resend

@@ -294,6 +294,16 @@ var arrivalRules = []Rule{
 		applies: func(s *situation) bool { return s.kind == matchLineage },
 	},
 	{
+		Name: "correction-not-comparable", Action: Hold,
+		When: "It is a correction whose original was not found, and its supplier has [too many](identity.md#limits) documents that " +
+			"could be the original, or one of them is arriving at the same moment.",
+		applies: func(s *situation) bool { return s.OriginalMayBeMissed && s.unmatched() },
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, identity.Unnamed, identity.Reason{Code: "lookup-limit", Text: "Its original was not found, and it could not " +
+				"be compared with every document of its supplier. Ask the partner which document it corrects."})
+		},
+	},
+	{
 		Name: "known-document-allowed", Action: Post,
 		When: "It is an original that resembles one of the partner's own, but is about other goods or is part of a " +
 			"series, and the partner has `known_document: note`. The rules above do not hold it for that " +

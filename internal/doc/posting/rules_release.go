@@ -196,7 +196,9 @@ func (s *situation) overtakenBy() *Candidate {
 			precedesRepeat := c.Facts.Format == s.Facts.Format && s.envelopeOrder(lastSent(c.Lineage)).older()
 			order := s.orderWith(&c)
 			mayBeOlder := order.seemsOlder() || precedesRepeat || o.Replace && order.datedEarlier()
-			return !shownIsLive && (o.Replace || c.oneSupplier()) && mayBeOlder
+			// A newer version of a mere lookalike does not outdate a message that the operator posts as another document.
+			isVersion := o.Replace || c.oneSupplier() && !c.Result.ByLikeness
+			return !shownIsLive && isVersion && mayBeOlder
 		}
 		return c.likelyOneSupplier() && !showsSupplier && (c.Uncommitted || !o.Held.follows(c))
 	})

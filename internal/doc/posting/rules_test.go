@@ -193,6 +193,8 @@ var ruleCases = []struct {
 		result{posting.Hold, 1, []int{1}, "document-held"}},
 	{"shipment-not-comparable", []step{partlyCompared},
 		result{posting.Hold, 0, nil, "document-held"}},
+	{"correction-not-comparable", []step{originalMayBeMissed},
+		result{posting.Hold, 0, nil, "document-held"}},
 	{"further-page-of-advice", []step{announce("LS-1", "", 1), announce("LS-1", "", 2)},
 		result{posting.Post, 1, []int{1, 2}, "document-known"}},
 	{"revision-repeats-other-shipment", []step{announce("LS-1", "", 1), announce("LS-2", "", 2, 3), announce("LS-1", replacement, 1, 2)},

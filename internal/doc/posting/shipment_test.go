@@ -42,6 +42,12 @@ func renumberedWithNote(h *history) postingtest.Outcome {
 	return h.Receive(m)
 }
 
+func originalMayBeMissed(h *history) postingtest.Outcome {
+	m := despatch("LS-1", replacement, 1)
+	m.Amend = func(e *posting.Evidence) { e.OriginalMayBeMissed = true }
+	return h.Receive(m)
+}
+
 func partlyCompared(h *history) postingtest.Outcome {
 	m := despatch("LS-1", "", 1)
 	m.Amend = func(e *posting.Evidence) { e.PartlyCompared = true }

@@ -203,6 +203,7 @@ type keyClaims struct {
 	host     Host
 	payables payableLookup
 	locks    []dedup.NumberLock
+	issuers  []dedup.IssuerLock
 	seen     map[dedup.NumberLock]*numberGroup
 	guards   []*dedup.Guard
 	byKey    map[dedup.GuardRef]*numberGroup
@@ -272,6 +273,7 @@ func (c *keyClaims) lock(x *message, group *numberGroup) (shared bool) {
 	for _, number := range x.facts.Mentions() { // or a correction would miss an original that arrives at the same time
 		c.locks = append(c.locks, dedup.NumberLock{Partner: scope, Hash: numberHash(x.facts, number)})
 	}
+	c.issuers = append(c.issuers, dedup.IssuerLockOf(x.Owner.ID, x.facts.IssuerKey))
 	holdsTwins := x.fingerprint != 0 && x.action(checks.PossibleDuplicate) == checks.Hold
 	if holdsTwins || x.mayBeRenumbered() { // or concurrent twins would miss each other
 		c.locks = append(c.locks, dedup.NumberLock{Partner: scope, Hash: uint64(x.storedFingerprint())})
@@ -325,8 +327,10 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 	dedup.QueueGuards(b, c.guards, func(r dedup.GuardRef) { c.byKey[r].claimed = true })
 	dedup.QueueKnownGuards(b, c.former, func(r dedup.GuardRef) { c.byKey[r].related = true })
 	// Without statistics, the estimates of these lookups grow with the table. The planner would then replan every
-	// execution, and collect all invoices with a fingerprint in order to return one.
-	b.Queue(`select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_bitmapscan', 'off', true)`)
+	// execution, and collect all invoices with a fingerprint in order to return one. The issuers' locks share the statement.
+	slices.Sort(c.issuers)
+	b.Queue(`select set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_bitmapscan', 'off', true), `+
+		dedup.ShareIssuers, slices.Compact(c.issuers))
 	defer b.Queue(`select set_config('plan_cache_mode', null, true), set_config('enable_bitmapscan', null, true)`)
 	documents.QueueLookups(b, c.numbers, func(i int, d *documents.Candidate) {
 		if x := c.postOf[i]; !x.group.related {

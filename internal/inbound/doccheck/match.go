@@ -45,6 +45,7 @@ type matcher struct {
 
 	history  history
 	followed map[postRef][]string          // see queueHeldCitations
+	unsure   map[postRef]bool              // see posting.Evidence.OriginalMayBeMissed
 	byIssuer map[issuerValue][]groupedPost // see indexIssuers
 
 	segments map[comparedPair]difference.Difference // of the messages that findUnchanged found changed
@@ -64,7 +65,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 	ck.correctionsFirst(batch)
 	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{},
 		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}, renumbered: map[postRef]*posting.Ref{},
-		history: newHistory(), followed: map[postRef][]string{}}
+		history: newHistory(), followed: map[postRef][]string{}, unsure: map[postRef]bool{}}
 	if err := m.load(ctx, tx); err != nil {
 		return err
 	}
@@ -163,6 +164,7 @@ func (m *matcher) evidence(ctx context.Context, tx *pgtx.Tx, x *message) (*posti
 	e.HeldCopies = m.heldCopies[x.ref]
 	e.ResentBatches = m.resentBatches[x.Interchange]
 	e.PartlyCompared = m.partlyCompared(x)
+	e.OriginalMayBeMissed = m.unsure[x.ref]
 	e.Separate = m.guardAt(x, x.separateKey())
 	e.Imported = m.wasImported(x)
 	e.Cited = m.purgedOriginal(x)

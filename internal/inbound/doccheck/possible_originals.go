@@ -2,6 +2,7 @@ package doccheck
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -73,15 +74,18 @@ func (m *matcher) lacksOriginal(x *message) bool {
 func (m *matcher) findPossibleOriginals(ctx context.Context, tx *pgtx.Tx, add func(group int, d *documents.Candidate)) error {
 	defer func() { m.index = nil }() // the caller sorts the candidates
 	var orphans []*message
+	issuers := map[issuerRef]*issuerListing{}
 	err := m.eachMessage(func(x *message) error {
 		if shown := m.Ruling.shownFor(x.i); shown != uuid.Nil &&
 			!slices.ContainsFunc(m.candidatesOf(x), func(c *candidate) bool { return c.ID == shown }) {
-			documents.QueueCandidate(tx.Batch, x.Owner.ID, shown, func(d *documents.Candidate) { add(x.group, d) })
+			documents.QueueCandidatesByID(tx.Batch, x.Owner.ID, []uuid.UUID{shown}, func(d *documents.Candidate) { add(x.group, d) })
 		}
 		if m.lacksOriginal(x) {
 			orphans = append(orphans, x)
 			m.queueHeldCitations(tx.Batch, x)
-			m.queueLatest(tx, issuerRef{x.Owner.ID, x.facts.IssuerKey})
+			if ref := (issuerRef{x.Owner.ID, x.facts.IssuerKey}); issuers[ref] == nil {
+				issuers[ref] = queueListing(tx.Batch, ref)
+			}
 		}
 		return nil
 	})
@@ -103,13 +107,56 @@ func (m *matcher) findPossibleOriginals(ctx context.Context, tx *pgtx.Tx, add fu
 		if f.OrderReference != "" {
 			documents.QueueOfOrder(tx.Batch, x.Owner.ID, f.Class, f.OrderReference, documentsPerIssuer, consider)
 		}
-		for _, d := range m.history.latest[issuerRef{x.Owner.ID, f.IssuerKey}] {
-			if !f.CitesOtherOrder(d.OrderReference) {
-				consider(d)
+		m.unsure[x.ref] = !issuers[issuerRef{x.Owner.ID, f.IssuerKey}].choose(x, len(orphans))
+	}
+	for ref, listing := range issuers {
+		documents.QueueCandidatesByID(tx.Batch, ref.partner, slices.Collect(maps.Keys(listing.chosen)), func(d *documents.Candidate) {
+			for _, group := range listing.chosen[d.ID] {
+				if d.Live {
+					add(group, d)
+				}
 			}
-		}
+		})
 	}
 	return wrap("look up the possible originals of a correction", tx.Flush(ctx))
+}
+
+const (
+	listedPerIssuer = 2000 // bounds the documents among which the possible originals of a correction are chosen
+	rowsPerHeader   = 10   // the cost of comparing a header, in lines
+)
+
+// issuerListing has the latest live documents of an issuer that has sent an orphaned correction.
+type issuerListing struct {
+	documents []documents.Listed
+	arriving  bool                // another transaction may be posting further ones
+	chosen    map[uuid.UUID][]int // the groups for which a document is a candidate
+}
+
+func queueListing(b *pgx.Batch, ref issuerRef) *issuerListing {
+	l := &issuerListing{chosen: map[uuid.UUID][]int{}}
+	dedup.QueueIssuerLock(b, dedup.IssuerLockOf(ref.partner, ref.key), func() { l.arriving = true })
+	documents.QueueListed(b, ref.partner, ref.key, listedPerIssuer, func(list []documents.Listed) { l.documents = list })
+	return l
+}
+
+// choose notes the documents that could be the original of a correction, and reports whether there can be no others.
+// The corrections of a batch share one budget of lines.
+func (l *issuerListing) choose(x *message, corrections int) (complete bool) {
+	count, rows := 0, 0
+	for _, d := range l.documents {
+		if d.Class != x.facts.Class || !x.facts.IsNear(d.IssueDate) || x.facts.CitesOtherOrder(d.OrderReference) {
+			continue
+		}
+		count++
+		rows += d.Rows + rowsPerHeader
+		if count > documentsPerIssuer && rows > maxComparedLines/corrections {
+			return false
+		}
+		l.chosen[d.ID] = append(l.chosen[d.ID], x.group)
+	}
+	cutShort := len(l.documents) == listedPerIssuer && x.facts.IsNear(l.documents[listedPerIssuer-1].IssueDate)
+	return !cutShort && !l.arriving
 }
 
 // queueHeldCitations finds the documents for which the messages that a correction cites were held, or are still.
@@ -149,10 +196,13 @@ func (m *matcher) arrivingOriginals(x *message) (list []posting.Candidate, err e
 		return nil, err
 	}
 	issuer := issuerRef{x.Owner.ID, x.facts.IssuerKey}
+	limit := max(documentsPerIssuer, listedPerIssuer/max(len(m.unsure), 1)) // it has an entry for each orphan
 	var others []groupedPost
-	for _, value := range slices.Concat(x.facts.Mentions(), []string{orderValue(x.facts), anyValue}) {
+	for _, value := range slices.Concat(x.facts.Mentions(), []string{orderValue(x.facts), withoutOrder, anyValue}) {
 		found := m.byIssuer[issuerValue{issuer, value}]
-		others = append(others, found[:min(len(found), documentsPerIssuer)]...)
+		others = append(others, found[:min(len(found), limit)]...)
+		mayBeAmongThem := value != anyValue || x.facts.OrderReference == ""
+		m.unsure[x.ref] = m.unsure[x.ref] || mayBeAmongThem && len(found) > limit
 	}
 	for i, other := range others {
 		p := m.post(other.postRef)
@@ -187,7 +237,10 @@ type issuerValue struct {
 	value string
 }
 
-const anyValue = "*"
+const (
+	anyValue     = "*"
+	withoutOrder = "order "
+)
 
 func orderValue(f *identity.Facts) string { return "order " + f.OrderReference }
 

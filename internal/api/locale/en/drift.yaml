@@ -251,8 +251,9 @@ drift.effect.only_copies.other: "{0} documents exist in no other version, and wi
 drift.effect.only_copy_amount: The amount refused is {0}.
 drift.effect.posted.one: 1 document is posted.
 drift.effect.posted.other: "{0} documents are posted."
-drift.effect.superseded.one: 1 earlier document is superseded.
-drift.effect.superseded.other: "{0} earlier documents are superseded."
+drift.effect.superseded.one: 1 earlier document is no longer in force.
+drift.effect.superseded.other: "{0} earlier documents are no longer in force."
+drift.effect.ended_by_cancellation: "Cancelled: document {0} from {1} (partner {2})."
 drift.effect.ended: "Superseded: document {0} from {1} (partner {2})."
 drift.effect.cancelled.one: 1 document is cancelled because it is not in the new payload.
 drift.effect.cancelled.other: "{0} documents are cancelled because they are not in the new payload."
