@@ -36,8 +36,8 @@ var readers = map[string][]string{
 	"internal/payables":     {"outbound_message", "payment", "supplier_response"},               // for the date of the orders that the purge is about to delete, and timers
 	"internal/platform/undelivered": {"outbox", "effect", "subscription", "subscription_event", "subscription_stream",
 		"partner"}, // for the one definition of the data that a delivery still needs
-	"outbox":                    {"partner", "organisation"},       // for the partners that a subscription selects
-	"internal/payables/payment": {"document", "recovery_decision"}, // for the partner of an invoice that has no status, and lost revocations
+	"outbox":                    {"partner", "organisation", "document"}, // for the partners that a subscription selects, and outdated events
+	"internal/payables/payment": {"document", "recovery_decision"},       // for the partner of an invoice that has no status, and lost revocations
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
 	"internal/api/queue":             {"delivery", "document", "habit", "job", "node", "partner", "subscription", "subscription_stream", "subscription_event", "outbox"}, // for only those rows that have a problem

@@ -38,8 +38,7 @@ func (l *leasedStream) resendRequested(ctx context.Context) error {
 		case err == nil && s.Spec.Originals:
 			log, err = l.resendOriginal(ctx, r)
 		case err == nil:
-			publishTo(NamesStatuses(s.Spec.Types), r)
-			_, log, err = s.send(ctx, []*Record{r})
+			log, err = l.resendEvent(ctx, r)
 		case !errors.Is(err, ErrNoSuchEvent):
 			return err
 		}
@@ -57,6 +56,19 @@ func (l *leasedStream) resendRequested(ctx context.Context) error {
 	return nil
 }
 
+// resendEvent sends an event out of its order, or fails with errOutdated.
+func (l *leasedStream) resendEvent(ctx context.Context, r *Record) ([]Attempt, error) {
+	switch outdated, err := l.isOutdated(ctx, r); {
+	case err != nil:
+		return nil, err
+	case outdated:
+		return []Attempt{{Event: r.ID, At: time.Now(), Failure: errOutdated.Error()}}, errOutdated
+	}
+	publishTo(NamesStatuses(l.streams.Spec.Types), r)
+	_, log, err := l.streams.send(ctx, []*Record{r})
+	return log, err
+}
+
 // needsOperator reports whether a failed resend is left to an operator instead of being retried.
 func needsOperator(cause error) bool {
 	return errors.Is(cause, ErrRefused) || errors.Is(cause, ErrGone) || errors.Is(cause, ErrNoSuchEvent) ||
@@ -65,7 +77,7 @@ func needsOperator(cause error) bool {
 
 // endsResend reports whether a resend with the given result is not retried.
 func endsResend(cause error) bool {
-	return cause == nil || errors.Is(cause, errStillAhead) || needsOperator(cause)
+	return cause == nil || errors.Is(cause, errStillAhead) || errors.Is(cause, errOutdated) || needsOperator(cause)
 }
 
 // recordResend records the result of a resend; cause is nil on success.
@@ -77,7 +89,7 @@ func (l *leasedStream) recordResend(ctx context.Context, id uuid.UUID, attempts 
 		where partner_id = $1 and subscription = $2 and event_id = $4
 			and exists (select from subscription_stream t where t.partner_id = $1 and t.subscription = $2 and t.lease_id = $3)`
 	switch {
-	case errors.Is(cause, errStillAhead):
+	case errors.Is(cause, errStillAhead), errors.Is(cause, errOutdated):
 		lost = l.queueLeased(&b, dequeue, id)
 	case cause == nil:
 		lost = l.queueLeased(&b, dequeue, id)
@@ -107,8 +119,9 @@ func (l *leasedStream) recordResend(ctx context.Context, id uuid.UUID, attempts 
 	return l.commit(ctx, &b, lost)
 }
 
-// ResendTx schedules one delivery of an event to a subscription, whether or not it was sent before. It returns
-// ErrNoSubscription if the subscription does not exist, and ErrNoSuchEvent if the event does not exist.
+// ResendTx schedules one delivery of an event to a subscription, whether or not it was sent before. The stream omits an
+// event that would undo a later one. ResendTx returns ErrNoSubscription if the subscription does not exist, and
+// ErrNoSuchEvent if the event does not exist.
 func ResendTx(ctx context.Context, tx pgx.Tx, name, partner string, event uuid.UUID) error {
 	event, err := rowID(ctx, tx, partner, event)
 	if err != nil {

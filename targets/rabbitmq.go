@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/google/uuid"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/edigw/edigw/internal/platform/rabbitmq"
@@ -50,7 +51,13 @@ func (q *RabbitMQ) send(ctx context.Context, batch []*outbox.Record) (int, []out
 			messages[i].Headers[tracing.Header] = traceparent
 		}
 	}
-	sent, err := q.publisher.Publish(ctx, messages...)
+	var sent int
+	var err error
+	for sent < len(batch) && err == nil {
+		var confirmed int
+		confirmed, err = q.publisher.Publish(ctx, messages[sent:sent+independentEvents(batch[sent:])]...)
+		sent += confirmed
+	}
 	if err == nil {
 		return sent, nil, nil
 	}
@@ -58,6 +65,20 @@ func (q *RabbitMQ) send(ctx context.Context, batch []*outbox.Record) (int, []out
 		err = fmt.Errorf("%w: %w", outbox.ErrRefused, err)
 	}
 	return sent, []outbox.Attempt{{Event: batch[sent].ID, At: time.Now(), Failure: err.Error()}}, err
+}
+
+// independentEvents returns the length of the longest prefix of batch that has no two events about one document. A broker can
+// refuse a message and take the next, so only such events may be published without waiting for each confirmation.
+func independentEvents(batch []*outbox.Record) int {
+	seen := map[uuid.UUID]bool{}
+	for i, r := range batch {
+		key := r.DocumentKey()
+		if key != uuid.Nil && seen[key] {
+			return i
+		}
+		seen[key] = true
+	}
+	return len(batch)
 }
 
 // RefuseRabbitMQ applies the egress policy to a RabbitMQ cluster at configuration time. If the policy forbids the

@@ -119,6 +119,29 @@ func TestRabbitMQTargetStopsAtAFullQueue(t *testing.T) {
 	send(t, sink, batch[2:], 1, nil)
 }
 
+func TestRabbitMQTargetLetsNoEventOvertakeOneAboutItsDocument(t *testing.T) {
+	t.Parallel()
+	b, queue := broker.SharedRabbitMQ(t), createQueue(t, nil)
+	sink := openTarget(t, func(s *outbox.RabbitMQSpec) { s.Exchange = "amq.topic" })
+	bind := func(key string) {
+		check(t, b.Do(func(ch *amqp.Channel) error { return ch.QueueBind(queue, key, "amq.topic", false, nil) }))
+	}
+	batch := events(partner, 2)
+	batch[0].Type = outbox.PaymentReleased
+	batch[1].Type = outbox.PaymentRejected
+	batch[0].Body = json.RawMessage(`{"document_key": "` + uuid.NewString() + `"}`)
+	batch[1].Body = batch[0].Body
+	bind(outbox.PaymentRejected)
+	send(t, sink, batch, 0, rabbitmq.ErrUnroutable)
+	bind(outbox.PaymentReleased)
+	send(t, sink, batch, 2, nil)
+	for i, m := range take(t, queue, 2) {
+		if m.MessageId != batch[i].ID.String() {
+			t.Errorf("message %d is %s, want %s", i+1, m.Type, batch[i].Type)
+		}
+	}
+}
+
 func TestRabbitMQTargetRejectsOnlyTheOversizedEvent(t *testing.T) {
 	t.Parallel()
 	queue := createQueue(t, nil)
