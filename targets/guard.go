@@ -95,8 +95,27 @@ func (g *Guard) checkAddress(host string, ip netip.Addr) error {
 	return nil
 }
 
+// ErrUnencrypted reports a connection without TLS to a public address that is not on the allow-list.
+var ErrUnencrypted = errors.New("would be reached without encryption: set tls: true, or list the host in --allow-targets")
+
+// checkUnencrypted is checkAddress for a connection without TLS.
+func (g *Guard) checkUnencrypted(host string, ip netip.Addr) error {
+	if public(ip) && !g.named(ip) {
+		return fmt.Errorf("%s (%s) %w", host, ip, ErrUnencrypted)
+	}
+	return g.checkAddress(host, ip)
+}
+
 // DialContext dials like net.Dialer, never through a proxy. If the address is refused, the error wraps ErrGuarded.
 func (g *Guard) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	return g.dial(ctx, network, address, g.checkAddress)
+}
+
+// addressCheck returns an error unless ip, which is an address of host, may be dialled.
+type addressCheck func(host string, ip netip.Addr) error
+
+// dial applies check to each address that it tries, unless the host is on the allow-list.
+func (g *Guard) dial(ctx context.Context, network, address string, check addressCheck) (net.Conn, error) {
 	d := net.Dialer{Timeout: 10 * time.Second, KeepAlive: 30 * time.Second}
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
@@ -108,7 +127,7 @@ func (g *Guard) DialContext(ctx context.Context, network, address string) (net.C
 			if err != nil {
 				return err
 			}
-			return g.checkAddress(host, to.Addr())
+			return check(host, to.Addr())
 		}
 	}
 	return d.DialContext(ctx, network, address)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -130,8 +131,11 @@ type dialFunc = func(ctx context.Context, network, address string) (net.Conn, er
 // dialer returns a dial function that applies the egress policy, both to the configured brokers and to those that they
 // advertise.
 func (k *Kafka) dialer() (dialFunc, error) {
+	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
+		return k.Guard.dial(ctx, network, address, k.checkAddress)
+	}
 	if !k.Spec.TLS {
-		return k.Guard.DialContext, nil
+		return dial, nil
 	}
 	if _, err := k.identity(); err != nil {
 		return nil, err
@@ -144,7 +148,7 @@ func (k *Kafka) dialer() (dialFunc, error) {
 		if config.ServerName, _, err = net.SplitHostPort(address); err != nil {
 			return nil, err
 		}
-		conn, err := k.Guard.DialContext(ctx, network, address)
+		conn, err := dial(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}
@@ -157,6 +161,14 @@ func (k *Kafka) dialer() (dialFunc, error) {
 		}
 		return secure, nil
 	}, nil
+}
+
+// checkAddress applies the egress policy to the address of a broker.
+func (k *Kafka) checkAddress(host string, ip netip.Addr) error {
+	if k.Spec.TLS {
+		return k.Guard.checkAddress(host, ip)
+	}
+	return k.Guard.checkUnencrypted(host, ip)
 }
 
 const kafkaHandshakeTimeout = 10 * time.Second
