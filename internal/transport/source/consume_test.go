@@ -189,9 +189,15 @@ func TestBadRecordsAreStoredAndDoNotBlockLaterOnes(t *testing.T) {
 		select right(remote, 1) from delivery where payload_id is not null
 		union all select right(origin, 1) from source_record order by 1`))
 
-	_, err := r.pool.Exec(t.Context(), `update source_record set received_at = now() - interval '91 days'`)
+	_, err := r.pool.Exec(t.Context(), `
+		insert into source (name, spec) values ('in', '{}');
+		update source_record set received_at = now() - interval '91 days'`)
 	r.check(errors.Join(err, r.store.Prune(t.Context())))
-	equal(t, "kept after pruning", []string{`partner "acme": message ID "m8"`, `partner "acme": message ID "m9"`},
+	equal(t, "kept while the source exists", []string{"invalid-cloudevent", "processing-failed", "processing-failed", "too-large"},
+		r.column(`select reason from source_record order by 1`))
+	_, err = r.pool.Exec(t.Context(), `delete from source`)
+	r.check(errors.Join(err, r.store.Prune(t.Context())))
+	equal(t, "kept without the source", []string{`partner "acme": message ID "m8"`, `partner "acme": message ID "m9"`},
 		r.column(`select left(detail, 31) from source_record order by 1`))
 }
 

@@ -103,9 +103,10 @@ const (
 const (
 	recordEnded  = `coalesce(t.resolved_at, t.received_at)`
 	recordClosed = `t.resolved_at is not null or
-		t.reason <> all(@awaited) and (t.mail is null or not exists (select from source where name = t.source))`
+		t.reason <> all(@awaited) and not exists (select from source where name = t.source)`
 )
 
+// awaitedReasons are those of the records that are probably valid documents of a known partner.
 var awaitedReasons = []string{source.ReasonPartnerPaused, source.ReasonFailed, stagekey.SentInTesting}
 
 // ExpireRecords applies a period that is shorter than that of Prune.
@@ -114,8 +115,8 @@ func ExpireRecords(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Cou
 		Args: pgx.NamedArgs{"awaited": awaitedReasons}}.Expire(ctx, tx, s)
 }
 
-// Prune deletes old status reports, gaps and rejected records. Unresolved records that may be valid documents of a known
-// partner are kept, because nobody else has them. So are unresolved emails, as long as their source exists.
+// Prune deletes old status reports, gaps and rejected records. An unresolved record is kept, because nobody else has it: as
+// long as its source exists, or with one of awaitedReasons even longer.
 func (s Store) Prune(ctx context.Context) error {
 	_, err := s.Pool.Exec(ctx, `
 		delete from source_record t where `+recordEnded+` < now() - @period::interval and (`+recordClosed+`)`,
