@@ -199,6 +199,21 @@ func TestRestoreAsksAboutAnOriginalThatReturnsUnderAnotherDocumentKey(t *testing
 	}
 }
 
+func TestRestoreWithholdsAnOriginalThatIsResentMonthsLater(t *testing.T) {
+	s := newSite(t, 1)
+	s.addTranslator()
+	backup := s.backup()
+	s.send(invoiceA)
+	s.expectSent("translator", 1)
+	s.loseDataDir(0)
+	s.restore(backup)
+	s.exec(`update subscription set created_at = created_at - interval '60 days';
+		update recovery_gap set restored_at = restored_at - interval '60 days'`)
+	s.send(invoiceA)
+	s.await(uncertainFiles, "1")
+	s.expectSent("translator", 0)
+}
+
 func TestRestoreAsksAboutACorrectionOfAWithheldOriginal(t *testing.T) {
 	s := newSite(t, 1)
 	s.addTranslator()

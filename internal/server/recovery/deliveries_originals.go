@@ -182,20 +182,20 @@ func (k *Keeper) followsWithheld(ctx context.Context, subscription string, r *ou
 func (k *Keeper) mayBeUnlogged(ctx context.Context, s *outbox.Subscription, r *outbox.Record, file delivery) (may bool, err error) {
 	if err := k.Pool.QueryRow(ctx, `
 		with unlogged as (
-			select restored_at, until from recovery_gap where restored_at > $6
+			select restored_at, until from recovery_gap
 			union all
 			select restored_at, restored_at from recovery_delivery
 			where partner_id = $1 and recipient = $2 and message_id > '`+stepStaged+`' -- logged by its bytes
 				and (message_id not like 'file:%' or content = $4)),
 		period as (
 			select max(until) as until, (max(until) + `+furthestTimeZone+`)::date as last_day from unlogged
-			where restored_at > greatest($5, (select max(at) from audit_entry where action = $7)))
+			where restored_at > greatest($5, (select max(at) from audit_entry where action = $6)))
 		select until is not null and coalesce((
 			select bool_or(received_at <= until or coalesce(issue_date <= last_day, true)
 				or left(stamp, 8) between '1' and to_char(last_day, 'YYYYMMDD'))
 			from document where partner_id = $1 and message_id = $3), true)
 		from period`,
-		r.Partner, file.Recipient, file.MessageID, file.Content, r.At.Add(-resendPeriod), s.Created, api.OriginalsDelivered,
+		r.Partner, file.Recipient, file.MessageID, file.Content, s.Created, api.OriginalsDelivered,
 	).Scan(&may); err != nil {
 		return false, fmt.Errorf("compare an original with the period that no receipt log covers: %w", err)
 	}
