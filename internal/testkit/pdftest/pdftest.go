@@ -26,6 +26,7 @@ type PDF struct {
 	OnlyTree bool // omit the AF entry
 	Depth    int  // levels of Kids above the leaf of the name tree
 
+	Page    string   // further entries of the page
 	Catalog string   // further entries of the catalog
 	Objects []string // further objects, numbered from FirstObject
 }
@@ -68,7 +69,8 @@ func (p PDF) Bytes() []byte {
 		resources += " /XObject << /Logo " + add("%s", Stream(entries, pixels)) + " >>"
 	}
 	content := add("%s", Stream("", fmt.Appendf(nil, "BT /F1 12 Tf 72 770 Td (%s) Tj ET", p.Text)))
-	page := add("<< /Type /Page /Parent %d 0 R /MediaBox [0 0 595 842] /Resources << %s >> /Contents %s >>", len(objects)+2, resources, content)
+	page := add("<< /Type /Page /Parent %d 0 R /MediaBox [0 0 595 842] /Resources << %s >> /Contents %s%s >>", len(objects)+2, resources, content,
+		p.Page)
 	catalog := "/Type /Catalog /Pages " + add("<< /Type /Pages /Kids [%s] /Count 1 >>", page) + " " + p.Catalog
 
 	var specs, names []string

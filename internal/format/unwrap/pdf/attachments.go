@@ -15,8 +15,9 @@ type attachment struct {
 	stream *types.StreamDict
 }
 
-// attachments lists the files in the catalog's EmbeddedFiles name tree (ISO 32000-1 §7.7.4) and its associated files
-// (ISO 32000-2 §14.13), each once. An entry that cannot be read is an error, because it might be an invoice.
+// attachments lists the files in the catalog's EmbeddedFiles name tree (ISO 32000-1 §7.7.4), its associated files
+// (ISO 32000-2 §14.13) and the annotations of its pages, each once. An entry that cannot be read is an error, because it might
+// be an invoice.
 func attachments(table *model.XRefTable) ([]attachment, error) {
 	catalog, err := table.Catalog()
 	if err != nil {
@@ -32,6 +33,9 @@ func attachments(table *model.XRefTable) ([]attachment, error) {
 	}
 	if err == nil {
 		err = w.associated(catalog["AF"])
+	}
+	if err == nil {
+		err = w.pages(catalog["Pages"])
 	}
 	return w.files, err
 }
@@ -126,6 +130,36 @@ func (w *walker) associated(o types.Object) error {
 		}
 	}
 	return nil
+}
+
+// pages walks the page tree. It skips damaged parts, because the invoice does not depend on the pages.
+func (w *walker) pages(root types.Object) error {
+	for queue := []types.Object{root}; len(queue) > 0; queue = queue[1:] {
+		if w.visited(queue[0]) {
+			continue
+		}
+		node, _ := entry[types.Dict](w, queue[0]) // nil if it is damaged
+		queue = append(queue, w.unvisited(node["Kids"])...)
+		for _, o := range w.unvisited(node["Annots"]) {
+			annotation, _ := entry[types.Dict](w, o)
+			if annotation["Subtype"] != types.Name("FileAttachment") { // ISO 32000-1 §12.5.6.15
+				continue
+			}
+			if err := w.file(annotation["FS"]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// unvisited resolves o to an array, which is nil if o is damaged or has been visited.
+func (w *walker) unvisited(o types.Object) types.Array {
+	if w.visited(o) {
+		return nil
+	}
+	list, _ := entry[types.Array](w, o) // nil after an error
+	return list
 }
 
 // file adds the streams of a file specification (ISO 32000-1 §7.11.3). A reference to an external file has none.

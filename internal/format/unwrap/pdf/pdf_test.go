@@ -68,6 +68,11 @@ func TestInvoicesAreFoundByTheirRootElement(t *testing.T) {
 		"newest syntax first":   {withFiles(file("a", zugferd1), file("b", ubl), file("c", cii)), []string{cii, ubl, zugferd1}},
 		"longest version first": {withFiles(file("a", cii), file("b", long)), []string{long, cii}},
 		"beside a deleted file": {pdftest.PDF{Files: one, OnlyTree: true, Catalog: "/AF [99 0 R]"}, []string{cii}},
+		"in a page annotation": {pdftest.PDF{Files: one,
+			Page:    " /Annots [<< /Subtype /Link >> 7 << /Subtype /FileAttachment /FS << /F (b.xml) /EF << /F 2 0 R >> >> >>]",
+			Objects: []string{pdftest.Stream("/Type /EmbeddedFile", []byte(ubl))}}, []string{cii, ubl}},
+		"beside a cyclic page tree": {pdftest.PDF{Files: one, Page: " /Annots 7 /Kids [2 0 R]",
+			Objects: []string{"<< /Kids [2 0 R] >>"}}, []string{cii}},
 		"beside a cyclic tree": {pdftest.PDF{Files: one, OnlyAF: true, Catalog: "/Names << /EmbeddedFiles 2 0 R >>",
 			Objects: []string{"<< /Kids [2 0 R] >>"}}, []string{cii}},
 	} {
