@@ -14,6 +14,8 @@ type Letter struct {
 	Partner   string
 	MessageID string // the interchange key
 	Digest    []byte // SHA-256 of the payload; nil selects the key's current payload
+	// Omit has the digests of interchanges from senders that were not allowed, which Replay leaves rejected.
+	Omit [][]byte
 }
 
 // Replayed is the result of Replay or Discard. The counts are numbers of messages.

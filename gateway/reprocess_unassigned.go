@@ -32,6 +32,9 @@ func (g *Gateway) replayUnassigned(ctx context.Context, l Letter, by Person, dry
 		return nil, notFound
 	}
 	rows, err := journal.Reader{Pool: g.Pool}.Unassigned(ctx, l.Partner, l.MessageID)
+	rows = slices.DeleteFunc(rows, func(row *journal.Delivery) bool {
+		return slices.ContainsFunc(l.Omit, func(digest []byte) bool { return slices.Equal(digest, row.SHA256) })
+	})
 	if len(rows) == 0 {
 		return nil, cmp.Or(err, notFound)
 	}

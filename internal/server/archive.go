@@ -20,7 +20,7 @@ import (
 
 // ArchiveConfig says where originals are archived.
 type ArchiveConfig struct {
-	Archive      string        `setting:"" placeholder:"LOCATION" help:"Archive for originals: an S3-compatible bucket such as https://s3.example/BUCKET/PREFIX, or the absolute path of a folder that all gateways share. A bucket needs the secrets archive-access-key and archive-secret-key. By default, the originals of invoices stay in the database; \"database\" moves an archive back there."`
+	Archive      string        `setting:"" placeholder:"LOCATION" help:"Archive for originals: an S3-compatible bucket such as https://s3.example/BUCKET/PREFIX, or the absolute path of a folder that all gateways share. A bucket needs the secrets archive-access-key and archive-secret-key. By default, the originals stay in the database; \"database\" moves an archive back there."`
 	ArchiveDelay time.Duration `setting:"" default:"15m" placeholder:"TIME" help:"How long an original may wait for others to share its pack in the archive, at most 6h."`
 }
 

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -113,12 +114,27 @@ func (c *call) letterKeys(list func(context.Context, dedup.LetterFilter) ([]*ded
 	return keys, c.after(last.Partner + "\t" + last.ID), nil
 }
 
+// isGivenUp reports whether a list of rejected payloads omits one that was dismissed. Someone may have entered its documents
+// by hand, so it is listed only if the request names it.
+func (c *call) isGivenUp(partner, messageID string, digest []byte) (bool, error) {
+	if c.text["message_id"] != "" {
+		return false, nil
+	}
+	return c.api.queue.RejectionDismissed(c.ctx(), partner, messageID, digest)
+}
+
 func (c *call) listRefused() error {
+	var lookupErr error
 	out, err := lettersPage(c, c.api.Inbox.Reevaluable, func(k *dedup.Key, v *dedup.Variant) (api.RefusedLetter, bool) {
 		refused, again := c.api.Gateway.Judged(k, v)
+		if again {
+			givenUp, err := c.isGivenUp(k.Partner, k.ID, v.SHA256[:])
+			lookupErr = cmp.Or(lookupErr, err)
+			again = !givenUp
+		}
 		return api.RefusedLetter{Letter: letterOf(k, v), Refused: refused}, again
 	})
-	if err != nil {
+	if err := cmp.Or(err, lookupErr); err != nil {
 		return err
 	}
 	if out.Next == "" {

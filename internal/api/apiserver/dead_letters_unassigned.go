@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 )
 
@@ -19,6 +20,12 @@ func (c *call) unassignedLetters() (list []api.RefusedLetter, err error) {
 			continue
 		}
 		seen[interchange] = true
+		switch givenUp, err := c.isGivenUp(d.Partner, "", d.SHA256); {
+		case err != nil:
+			return nil, err
+		case givenUp:
+			continue
+		}
 		ref := dedup.Ref{Partner: d.Partner, ID: d.MessageID}
 		if _, listed := positions[ref]; !listed {
 			positions[ref] = len(list)
@@ -30,4 +37,25 @@ func (c *call) unassignedLetters() (list []api.RefusedLetter, err error) {
 		list[positions[ref]].Refused++
 	}
 	return list, err
+}
+
+// replay is Gateway.Replay. In a hub's batch, it leaves out the dismissed interchanges of senders that were not allowed,
+// unless there are no others.
+func (c *call) replay(l gateway.Letter, dryRun bool) (*gateway.Replayed, error) {
+	rows, err := c.api.Journal.Unassigned(c.ctx(), l.Partner, l.MessageID)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range rows {
+		switch dismissed, err := c.api.queue.RejectionDismissed(c.ctx(), d.Partner, "", d.SHA256); {
+		case err != nil:
+			return nil, err
+		case dismissed:
+			l.Omit = append(l.Omit, d.SHA256)
+		}
+	}
+	if len(l.Omit) == len(rows) {
+		l.Omit = nil
+	}
+	return c.api.Gateway.Replay(c.ctx(), l, c.person(), dryRun)
 }

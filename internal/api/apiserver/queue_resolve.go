@@ -139,7 +139,7 @@ func (c *call) reevaluateMember(item queue.Item, remaining []queue.Item, dryRun 
 			effect.Examined++
 		}
 	}
-	did, err := c.api.Gateway.Replay(c.ctx(), item.Letter, c.person(), dryRun)
+	did, err := c.replay(item.Letter, dryRun)
 	if err != nil {
 		return effect, err
 	}

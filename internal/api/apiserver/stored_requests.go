@@ -63,7 +63,7 @@ func (c *call) reevaluate(l gateway.Letter, dryRun bool) (*gateway.Replayed, err
 			return nil, err
 		}
 	}
-	return c.api.Gateway.Replay(c.ctx(), l, c.person(), dryRun)
+	return c.replay(l, dryRun)
 }
 
 // verifyMember re-evaluates one stored request or receipt of a problem.

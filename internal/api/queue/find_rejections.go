@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
@@ -80,6 +81,14 @@ type rejection struct {
 
 func rejectionID(d *journal.Delivery) string {
 	return api.ItemID("rejection", d.Partner, d.MessageID, d.SHA256)
+}
+
+// RejectionDismissed reports whether an operator has given up a rejected payload. The message ID is empty for an interchange
+// whose sender was not allowed.
+func (q *Queue) RejectionDismissed(ctx context.Context, partner, messageID string, digest []byte) (bool, error) {
+	id := rejectionID(&journal.Delivery{Partner: partner, MessageID: messageID, SHA256: digest})
+	entries, err := q.services.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: id, Limit: 1})
+	return len(entries) > 0, err
 }
 
 // isClosingRow reports whether d only records that a hub has made a delivery. Each part of it has a row under another partner.
