@@ -57,7 +57,7 @@ func commandsFor(item api.QueueItem) (l commandList) {
 		if item.Cause == "skipped_documents" {
 			l.add("subscriptions backfill %s", item.Supplier)
 		}
-		if len(item.Diagnoses) > 0 && item.Cause != "unread_file" {
+		if len(item.Diagnoses) > 0 && item.Cause != "unread_file" && item.Cause != "refused_submission" {
 			l.add("messages failures")
 		}
 		if item.Dismissible {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -123,4 +124,35 @@ func confirmOriginal(ctx context.Context, tx *pgtx.Tx) error {
 		return fmt.Errorf("confirm the first submission: %w", err)
 	}
 	return nil
+}
+
+// Awaited is a submission that was refused at the time Since.
+type Awaited struct {
+	Partner, Key string
+	SHA256       []byte // of the content; may be nil
+	Since        time.Time
+}
+
+// Submitted reports for each of list whether a submission has been accepted since under its key, or under the key
+// that is derived from its content.
+func (s *Store) Submitted(ctx context.Context, list []Awaited) ([]bool, error) {
+	var owners, keys, contentKeys []string
+	var times []time.Time
+	for _, a := range list {
+		owners = append(owners, a.Partner)
+		keys = append(keys, a.Key)
+		contentKeys = append(contentKeys, fmt.Sprintf("sha256:%x", a.SHA256))
+		times = append(times, a.Since)
+	}
+	accepted, err := pgrows.All(ctx, s.Pool, pgx.RowTo[bool], `
+		select exists (
+			select from `+submissionKeys+` as k join outbound_message m using (partner_id, outbound_id)
+			where k.partner_id = a.partner and m.created_at >= a.since
+				and k.idempotency_key in (a.key, a.key || $5, a.content_key, a.content_key || $5) offset 0)
+		from unnest($1::text[], $2::text[], $3::text[], $4::timestamptz[]) with ordinality as a (partner, key, content_key, since, n)
+		order by n`, owners, keys, contentKeys, times, secondUse)
+	if err != nil {
+		return nil, fmt.Errorf("look up the keys of refused submissions: %w", err)
+	}
+	return accepted, nil
 }

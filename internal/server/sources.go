@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/web"
@@ -22,7 +23,7 @@ func (s *Server) prepareSources(receive receiveFunc) *source.Runner {
 	}
 	runner := &source.Runner{Store: sources, Term: c.WorkLease, Changes: s.changes, Host: &source.Host{
 		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, Received: sources.Received, Gaps: sources,
-		Submit: s.submissions.Submit, SecretsOf: secretsOf, Guard: s.egress,
+		Submit: s.submissions.Submit, Unsent: missing.Store{Pool: s.database.Pool}.AddSubmission, SecretsOf: secretsOf, Guard: s.egress,
 		MaxBody: c.MaxBody, Metrics: s.metrics, Counters: source.NewCounters(s.registry), Log: s.log, Hook: s.hook,
 	}}
 	s.addAcknowledgementRelay(runner.Target(), replyWorkers)

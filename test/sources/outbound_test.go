@@ -119,6 +119,7 @@ func TestRabbitMQSourceSubmitsInOrderAndKeepsWhatItRefuses(t *testing.T) {
 		t.Errorf("the dead letters have the reasons %v and %v", a, b)
 	}
 	g.awaitCount(2, `source_record`)
+	g.wantQueued(2, "A document from the source queue was refused")
 }
 
 func TestWatchSubmitsAFolderOldestFirst(t *testing.T) {
@@ -145,7 +146,16 @@ func TestWatchSubmitsAFolderOldestFirst(t *testing.T) {
 	if reason, err := os.ReadFile(filepath.Join(dir, "error", "invalid.edi.reason.txt")); !bytes.Contains(reason, []byte("UNT")) {
 		t.Errorf("the reason is %q, %v", reason, err)
 	}
+	g.wantQueued(1, "A file in an outbound folder was refused")
 	testkit.WriteFile(t, filepath.Join(dir, "stalled.edi"), whole)
 	g.run("", watch...)
 	c.has(g, "RE-1", "RE-2", "RE-3")
+}
+
+// wantQueued checks how many items of the work queue have the text.
+func (g *gateway) wantQueued(n int, text string) {
+	g.t.Helper()
+	if items := g.run("", "queue", "--kind", "failure", "-o", "json"); bytes.Count(items, []byte(text)) != n {
+		g.t.Errorf("want %d items that say %q:\n%s", n, text, items)
+	}
 }

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/platform/filetimes"
@@ -40,7 +42,7 @@ func (c *call) submitOutbound() error {
 	}
 	result, err := c.api.Submissions.Submit(c.ctx(), r)
 	if err != nil {
-		return c.submissionProblem(err)
+		return cmp.Or(c.recordRefusedFile(r, err), c.submissionProblem(err))
 	}
 	status := http.StatusCreated
 	if result.Repeated {
@@ -48,6 +50,21 @@ func (c *call) submitOutbound() error {
 	}
 	c.w.Header().Set("Location", api.Prefix+api.Path("outbound", "messages", result.Message.ID))
 	return c.reply(status, api.Submission{Message: result.Message, Repeated: result.Repeated, Warnings: findingsOf(result.Warnings)})
+}
+
+// recordRefusedFile adds a submission to the work queue if it comes from a drop folder, and cause is a refusal.
+func (c *call) recordRefusedFile(r submit.Request, cause error) error {
+	_, refused := errors.AsType[*outbound.Refusal](cause)
+	fromFolder := !r.Queued.IsZero()
+	if !fromFolder || !refused && !errors.Is(cause, gateway.ErrTooLarge) {
+		return nil
+	}
+	var owner string
+	if c.api.Submissions.Directory.Partner(r.Partner) != nil {
+		owner = r.Partner
+	}
+	return missing.Store{Pool: c.api.Accounts.Pool}.AddSubmission(c.ctx(), owner, c.api.Gateway.Now(),
+		missing.Submission{Recipient: r.Partner, Key: r.Key, Detail: cause.Error()})
 }
 
 // idempotencyKey reads the Idempotency-Key header. Its value is a quoted string (RFC 8941 §3.3.3), but many clients

@@ -16,9 +16,9 @@ import (
 // keepOverlap exceeds the time between the arrival of a delivery and its commit, so an earlier call of Keep has seen older ones.
 const keepOverlap = time.Hour
 
-// MissingKinds are the kinds whose items count documents that a partner has sent, and that only an arrival or a person ends.
+// MissingKinds are the kinds whose items count documents that have not taken effect, and that only an arrival or a person ends.
 var MissingKinds = []string{missing.Rejection, missing.Refusal, missing.TestFlagged, missing.TestingStage, missing.UnreadFile,
-	strayFolders, stalledSources, skippedDocuments}
+	missing.RefusedSubmission, strayFolders, stalledSources, skippedDocuments}
 
 // Keep stores the open rejections and refusals, so that they outlast the window and the journal, and deletes the records whose
 // items have arrived or been dismissed. A search reads the journal from a week before the last call, so nothing is lost if the

@@ -109,6 +109,7 @@ var Kinds = []Kind{
 	{Name: reversals, Find: findReversals, By: byReason, Ends: "reversed"},
 	{Name: "stuck_task", Find: findStuckTasks, By: byReason, Ends: "settled"},
 	{Name: "send", Find: findSends, By: byPartner | byReason, Ends: "settled"},
+	{Name: missing.RefusedSubmission, Find: findRefusedSubmissions, By: byPartner | byReason, Ends: "submitted", Dismissal: ForGood},
 	{Name: "paused_queue", Find: findPausedQueues, Stops: always, Ends: "working"},
 
 	// The gateway itself.

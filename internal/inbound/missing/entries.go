@@ -54,3 +54,12 @@ type File struct {
 	SHA256   []byte    `json:"sha256"`
 	Detail   string    `json:"detail"` // the warning, which may quote the file's name
 }
+
+// Submission is the entry for a document to send that a source or drop folder has taken, and that was refused.
+type Submission struct {
+	Source    string `json:"source,omitempty"` // empty for a drop folder
+	Recipient string `json:"recipient"`        // as requested, so it may be no partner's ID
+	Key       string `json:"key,omitempty"`    // the idempotency key, if it has one
+	SHA256    []byte `json:"sha256,omitempty"`
+	Detail    string `json:"detail"` // the refusal, which may quote the content
+}

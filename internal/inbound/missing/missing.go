@@ -2,12 +2,14 @@
 // an operator gives it up. A record has everything that its item needs, because the purge may delete the delivery meanwhile.
 //
 // The gateway adds test data and unread files in the transaction that accepts them. The queue copies rejections and refusals
-// from the journal, and deletes the records of all kinds that have ended.
+// from the journal, and deletes the records of all kinds that have ended. Sources and the API add the refused submissions
+// whose author gets no response.
 package missing
 
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -16,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
@@ -26,6 +29,8 @@ const (
 	TestFlagged  = "test_flagged"  // Tests with the test indicator or function, from a live partner
 	TestingStage = "testing_stage" // Tests without the test indicator
 	UnreadFile   = "unread_file"
+
+	RefusedSubmission = "refused_submission"
 )
 
 // Ref identifies a record.
@@ -60,6 +65,21 @@ func queueInsert(b *pgx.Batch, records []Record, onConflict string) {
 
 // Store holds the records of all gateways.
 type Store struct{ Pool *pgxpool.Pool }
+
+// AddSubmission records a refused submission for a partner, unless the same one has been recorded. The partner is empty if
+// it is unknown.
+func (s Store) AddSubmission(ctx context.Context, partner string, at time.Time, entry Submission) error {
+	id := sha256.Sum256(fmt.Appendln(nil, entry))
+	for _, text := range []*string{&entry.Recipient, &entry.Key, &entry.Detail} {
+		*text = display.Printable(fmt.Sprintf("%.1000s", *text))
+	}
+	var b pgx.Batch
+	QueueAdd(&b, []Record{New(Ref{partner, RefusedSubmission, fmt.Sprintf("%x", id[:16])}, at, entry)})
+	if err := s.Pool.SendBatch(ctx, &b).Close(); err != nil {
+		return fmt.Errorf("record a refused submission: %w", err)
+	}
+	return nil
+}
 
 // MaxListed limits the records of one partner that List returns.
 const MaxListed = 10_000

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
@@ -177,7 +178,7 @@ func (s *stream) settle(ctx context.Context, a *attempt) bool {
 			return a.err
 		}
 		if internalErrors++; internalErrors >= s.poisonAttempts {
-			a.result, a.err = s.reject(ctx, r, &RefusedError{Reason: ReasonFailed, Detail: a.err.Error()})
+			a.result, a.err = s.giveUp(ctx, r, a.err)
 		}
 		return a.err
 	})
@@ -195,6 +196,19 @@ func (e *Env) store(ctx context.Context, r *Record) (Result, error) {
 		return e.reject(ctx, r, refused)
 	}
 	return result, err
+}
+
+// giveUp rejects a record whose attempts keep failing.
+func (e *Env) giveUp(ctx context.Context, r *Record, cause error) (Result, error) {
+	why := &RefusedError{Reason: ReasonFailed, Detail: cause.Error()}
+	if e.Spec.Direction == Outbound {
+		request, _ := e.submission(r) // a refusal would have ended the attempts
+		digest := sha256.Sum256(r.Body)
+		if err := e.recordRefusal(ctx, r, request, digest[:], why); err != nil {
+			return Result{}, err
+		}
+	}
+	return e.reject(ctx, r, why)
 }
 
 // reject stores r as a rejected record. Its detail names the partner and the producer's ID, for sending it again.

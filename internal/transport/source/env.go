@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/targets"
 )
@@ -22,6 +23,8 @@ type Host struct {
 	Receive func(context.Context, *gateway.Delivery) (*gateway.Receipt, error)
 	// Submit accepts a document for sending; see submit.Service.Submit.
 	Submit func(context.Context, submit.Request) (*submit.Result, error)
+	// Unsent adds a refused submission to the work queue; see missing.Store.AddSubmission.
+	Unsent func(ctx context.Context, partner string, at time.Time, entry missing.Submission) error
 	// Reject stores a record that the gateway did not. Storing the same record again adds no copy.
 	Reject func(context.Context, *Rejected) error
 	// Received resolves the rejected records with the content of an email that has now been received.

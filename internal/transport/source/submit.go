@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 )
@@ -52,6 +54,17 @@ func (e *Env) submit(ctx context.Context, r *Record) (_ Result, err error) {
 		}
 	}()
 	request, err := e.submission(r)
+	digest := sha256.New()
+	if r.Reader == nil {
+		digest.Write(r.Body)
+	} else {
+		request.Body = io.TeeReader(request.Body, digest)
+	}
+	defer func() {
+		if refused, ok := errors.AsType[*RefusedError](err); ok {
+			err = cmp.Or(e.recordRefusal(ctx, r, request, digest.Sum(nil), refused), err)
+		}
+	}()
 	if err != nil {
 		return Result{}, err
 	}
@@ -77,6 +90,17 @@ func (e *Env) submit(ctx context.Context, r *Record) (_ Result, err error) {
 		e.Counters.record(e.Spec.Name, resultAccepted)
 	}
 	return Result{Partner: result.Message.Partner, Submitted: result.Message}, nil
+}
+
+// recordRefusal adds a refused record to the work queue. If it names no partner of the source, it counts for the first.
+func (e *Env) recordRefusal(ctx context.Context, r *Record, request submit.Request, digest []byte, why *RefusedError) error {
+	partner := request.Partner
+	if !slices.Contains(request.Among, partner) {
+		partner = request.Among[0]
+	}
+	return e.Unsent(ctx, partner, e.Gateway.Now(),
+		missing.Submission{Source: e.Spec.Name, Recipient: partner, Key: request.Key, SHA256: digest,
+			Detail: r.Origin + ": " + why.Detail})
 }
 
 // submission returns the request for a record. Without an ID from the producer, the content is the idempotency key.

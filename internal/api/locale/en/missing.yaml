@@ -15,3 +15,10 @@ queue.row.skipped_documents.other: "{0} documents arrived before the subscriptio
 queue.row.skipped_at_least.other: At least {0} documents arrived before the subscription {1} was added, and have not been sent to it.
 queue.ends.backfilled: When you send the earlier documents. If the destination has them or does not need them, dismiss it.
 purge.reason.missing_document: The work queue counts a missing document
+queue.row.refused_in_folder.one: A file in an outbound folder was refused, and has not been sent.
+queue.row.refused_in_folder.other: "{0} files in outbound folders were refused, and have not been sent."
+queue.row.refused_in_source.one: A document from the source {1} was refused, and has not been sent.
+queue.row.refused_in_source.other: "{0} documents from the source {1} were refused, and have not been sent."
+queue.ends.submitted: When the same file, or a submission with the same idempotency key, has been accepted. If you submit a corrected file, dismiss it.
+partners.cause.refused-submission: A document to send was refused, and the program that wrote it may not know.
+remedy.refused-submission: Find the document in the folder's error directory, or among the source's rejected records. Correct it or the partner's settings, and submit it again.

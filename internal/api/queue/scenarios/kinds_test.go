@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/platform/filetimes"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/outbox"
 )
@@ -82,6 +83,13 @@ func (r *rig) park(subscription string, n int, uncertain bool) {
 
 func (r *rig) submit(n int) *outbound.Message {
 	return r.Submit(fmt.Sprint(n), webtest.BareInvoice(fmt.Sprint("OUT-", n), fmt.Sprint(n, ".00")))
+}
+
+// dropForSending submits an invoice as the watcher of an outbound folder does.
+func (r *rig) dropForSending(partner string, n int) {
+	text := strings.Replace(webtest.BareInvoice(fmt.Sprint("OUT-", n), fmt.Sprint(n, ".00")), "9520001000096", senders[partner], 1)
+	headers := append(filetimes.Times{Queued: time.Now()}.Headers(), "Idempotency-Key", fmt.Sprint("file-", n))
+	r.Ask(r.Tokens[accounts.Consumer], "POST", "/outbound/messages?partner="+partner, text, headers...)
 }
 
 func sql(statement string) func(*rig) { return func(r *rig) { r.MustExec(statement) } }
@@ -345,6 +353,15 @@ func scenarios() map[string]scenario {
 				for n := 1; n <= 3; n++ {
 					r.Receive("acme", "", invoice("acme", n))
 				}
+			}},
+		"refused_submission": {
+			occur: func(r *rig, partner string, n int) { r.dropForSending(partner, n) },
+			fix: func(r *rig) {
+				r.MustApply(withSettings("send: {by: folder}", ""))
+				for n := 1; n <= 3; n++ {
+					r.dropForSending("acme", n)
+				}
+				r.MustApply(webtest.Configuration)
 			}},
 		"unread_file": {
 			setUp: func(r *rig) { r.MustApply(withSettings("types: [INVOIC, FILE]", "")) },
