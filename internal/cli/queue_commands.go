@@ -200,6 +200,8 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 		l.add("messages list --partner %s", partner)
 	case "archive":
 		l.add("archive status")
+	case "backup":
+		l.add("database backup DIR")
 	case api.CauseJobFailed:
 		l.add("doctor")
 		l.add("queue retry %s", item.ID)

@@ -78,7 +78,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 		SignEvidence: admin.signEvidence, RefuseTarget: s.connections().refuse, Recover: s.reportRecovery,
 		RefuseSource: func(spec *source.Spec) error { return spec.CheckEgress(s.egress) },
 		Connections:  s.connections(), RestoreWarning: s.keeper.Warning, EndRecoveryWait: s.endRecoveryWait,
-		ReplayArchive: s.replayArchive, Restores: s.keeper,
+		ReplayArchive: s.replayArchive, Restores: s.keeper, Backups: s.scheduledBackups(),
 
 		// Monitoring.
 		Expiries: expiries(admin.directory.Partners, publicKeys), Receiving: s.metrics,

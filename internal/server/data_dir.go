@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/platform/backupstate"
 	"github.com/edigw/edigw/internal/platform/owner"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/node"
@@ -118,4 +119,12 @@ func RunningGateway(ctx context.Context, dataDir string) (client.LocalAccess, bo
 		return client.LocalAccess{}, false
 	}
 	return at, true
+}
+
+// scheduledBackups returns nil if the database is external, and so is backed up by other means.
+func (s *Server) scheduledBackups() func() (backupstate.State, error) {
+	if s.database.Embedded == nil {
+		return nil
+	}
+	return func() (backupstate.State, error) { return backupstate.Read(s.config.DataDir) }
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/respond"
 	"github.com/edigw/edigw/internal/payables/suppliers"
+	"github.com/edigw/edigw/internal/platform/backupstate"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/projection/inventory"
 	"github.com/edigw/edigw/internal/transport/source"
@@ -147,6 +148,8 @@ type Services struct {
 	ReplayArchive func(ctx context.Context, by accounts.Identity, partner string) error
 	// Restores supplies the work queue with the losses of a restore. It may be nil.
 	Restores Restores
+	// Backups returns the state of the scheduled backups. It is nil unless the database is embedded.
+	Backups func() (backupstate.State, error)
 	// RestoreWarning returns the advice for resuming outbound delivery without a complete receipt log, or "". It may be nil.
 	RestoreWarning func(context.Context) (string, error)
 	// Expiries returns the expiry times of gateway keys and of active partners' certificates. Keys and certificates

@@ -117,6 +117,7 @@ var Kinds = []Kind{
 	{Name: FeedStall, Find: findFeedStall, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
 	{Name: noWorkers, Find: findUnattendedWork, By: byReason, Stops: always, Ends: "worked_off", Unannounced: true},
 	{Name: "disk", Find: findFullDisks, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
+	{Name: "backup", Find: findStoppedBackups, Ends: "backed_up", Dismissal: ForAWeek, Unannounced: true},
 	{Name: Archive, Find: findArchiveProblems, Ends: "working"},
 	{Name: "job_failed", Find: findSetAside, By: byReason, Ends: "retried", Action: api.ActionRetry},
 	{Name: lostMessages, Find: findLostMessages, Ends: "settled", Dismissal: ForGood},

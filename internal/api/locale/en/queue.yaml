@@ -29,6 +29,9 @@ queue.no_event_workers.one: "1 event is waiting, because no gateway sends it. St
 queue.no_event_workers.other: "{0} events are waiting, because no gateway sends them. Start one with --event-workers set to 1 or more."
 queue.jobs_catching_up.one: "1 delayed interchange has not been processed yet."
 queue.jobs_catching_up.other: "{0} delayed interchanges have not been processed yet."
+queue.backup.subject: Backups
+queue.backup.stopped: "No scheduled backup of the database has finished since {0} UTC. Check the timer and the backup's log."
+queue.backup.unknown: The record of scheduled backups cannot be read. The next such backup replaces it.
 queue.disk.low: "Deliveries are refused, because disk space is low on {0}."
 queue.disk.unwritable: "The data directory is full or unwritable, so losses in a restore may go undetected. {0}"
 queue.archive.failing: Originals cannot be archived.
@@ -130,6 +133,7 @@ queue.ends.verified: When the partner has resent the messages under the same mes
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
 queue.ends.moved: When its files have been received. Rename the folder to a partner's ID, or move the files to that partner's folder. If you delete them, dismiss the row.
+queue.ends.backed_up: When a scheduled backup finishes. If you now back up by other means, dismiss it.
 queue.ends.working: When it works again.
 queue.ends.delivered: When delivery has resumed, and the waiting events have been sent.
 queue.ends.worked_off: When a gateway has workers again, and they have cleared the backlog.

@@ -270,6 +270,7 @@ func scenarios() map[string]scenario {
 				stalling = nil
 				r.AwaitFeed()
 			}},
+		"backup": backupScenario(),
 		"archive": {
 			occur: func(r *rig, cause string, n int) {
 				if cause == "bolt" {
