@@ -22,6 +22,11 @@ type MailSpec struct {
 
 	// Token names the secret that holds an OAuth 2.0 access token for XOAUTH2. It is preferred to the password.
 	Token string `json:"token,omitempty" yaml:"token,omitempty"`
+	// TokenURL, ClientID, ClientSecret and Scope obtain and renew that token with the client credentials grant instead.
+	TokenURL     string `json:"token_url,omitempty" yaml:"token_url,omitempty"`
+	ClientID     string `json:"client_id,omitempty" yaml:"client_id,omitempty"`
+	ClientSecret string `json:"client_secret,omitempty" yaml:"client_secret,omitempty"` // name of the secret
+	Scope        string `json:"scope,omitempty" yaml:"scope,omitempty"`
 	// HelloName is the EHLO argument. The default is the fully qualified host name, or else the local address.
 	HelloName string `json:"hello_name,omitempty" yaml:"hello_name,omitempty"`
 }
@@ -39,12 +44,21 @@ func (m *MailSpec) complete(fault faultFunc) error {
 	if m.Token != "" && (m.User == "" || !IsSecretName(m.Token)) {
 		return fault("mail.token", `"user" and "token" (the name of the secret that holds the access token) must be set together`)
 	}
+	if err := CompleteMailClient("mail", m.TokenURL, m.ClientID, m.ClientSecret, &m.Scope, fault); err != nil {
+		return err
+	}
+	if m.ClientSecret != "" && m.Token != "" {
+		return fault("mail.token", `cannot be combined with "client_secret", with which the gateway obtains its own tokens`)
+	}
+	if m.ClientSecret != "" && m.User == "" {
+		return fault("mail.user", `is required with "client_secret": give the address of the mailbox that sends`)
+	}
 	if m.User != "" || m.Secret != "" {
 		if m.TLS == "none" {
 			return fault("mail.tls", `"none" would send the credentials unencrypted; use "starttls" or "tls", `+
-				`or remove "user", "secret" and "token"`)
+				`or remove "user" and its credentials`)
 		}
-		if err := checkLogin(m.User, cmp.Or(m.Secret, m.Token), "mail", fault); err != nil {
+		if err := checkLogin(m.User, cmp.Or(m.Secret, m.Token, m.ClientSecret), "mail", fault); err != nil {
 			return err
 		}
 	}

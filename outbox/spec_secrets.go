@@ -71,6 +71,7 @@ func (s *Spec) Secrets() (uses []SecretUse) {
 	case s.Mail != nil:
 		m := s.Mail
 		uses = SecretUses([]string{"mail", m.Server, m.TLS, m.CA}, "mail.secret", m.Secret, "mail.token", m.Token)
+		uses = append(uses, SecretUses([]string{"mail", m.Server, m.TLS, m.CA, m.TokenURL}, "mail.client_secret", m.ClientSecret)...)
 	}
 	return uses
 }

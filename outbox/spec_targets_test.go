@@ -36,12 +36,22 @@ func TestKafkaAndMailSettingsAreValidated(t *testing.T) {
 		{Token: "oauth"}:                           "mail.token",
 		{User: "edi", Token: "eyJ0eXAiOiJKV1Qi"}:   "mail.token",
 		{User: "edi", Token: "oauth", TLS: "none"}: "mail.tls",
-		{HelloName: "edi-1.North.example"}:         "",
-		{HelloName: "[192.0.2.1]"}:                 "",
-		{HelloName: "[IPv6:2001:db8::1]"}:          "",
-		{HelloName: "192.0.2.1"}:                   "mail.hello_name",
-		{HelloName: "[2001:db8::1]"}:               "mail.hello_name",
-		{HelloName: "edi.example\r\nQUIT"}:         "mail.hello_name",
+
+		{User: "edi", TokenURL: "https://id.example/token", ClientID: "app", ClientSecret: "oauth"}:              "",
+		{User: "edi", TokenURL: "https://id.example/token", ClientID: "app"}:                                     "mail.client_secret",
+		{User: "edi", TokenURL: "https://id.example/token", ClientID: "app", ClientSecret: "a8Q~x/y"}:            "mail.client_secret",
+		{User: "edi", TokenURL: "https://id.example/token", ClientSecret: "oauth"}:                               "mail.client_id",
+		{User: "edi", TokenURL: "id.example", ClientID: "app", ClientSecret: "oauth"}:                            "mail.token_url",
+		{TokenURL: "https://id.example/token", ClientID: "app", ClientSecret: "oauth"}:                           "mail.user",
+		{User: "edi", TokenURL: "https://id.example/token", ClientID: "app", ClientSecret: "oauth", Token: "t"}:  "mail.token",
+		{User: "edi", TokenURL: "https://id.example/token", ClientID: "app", ClientSecret: "oauth", TLS: "none"}: "mail.tls",
+
+		{HelloName: "edi-1.North.example"}: "",
+		{HelloName: "[192.0.2.1]"}:         "",
+		{HelloName: "[IPv6:2001:db8::1]"}:  "",
+		{HelloName: "192.0.2.1"}:           "mail.hello_name",
+		{HelloName: "[2001:db8::1]"}:       "mail.hello_name",
+		{HelloName: "edi.example\r\nQUIT"}: "mail.hello_name",
 	} {
 		m.Server, m.From, m.To = "mail.example:587", "edigw@north.example", []string{"edi@north.example"}
 		check(outbox.Spec{Mail: m}, key)

@@ -60,7 +60,10 @@ func (g *Guard) RefuseSpec(s *outbox.Spec) error {
 	case s.RabbitMQ != nil:
 		return fault(g.RefuseRabbitMQ(&s.RabbitMQ.RabbitMQBroker))
 	case s.Mail != nil:
-		return fault("mail.server", g.RefuseServer(s.Mail.Server))
+		if err := g.RefuseServer(s.Mail.Server); err != nil || s.Mail.TokenURL == "" {
+			return fault("mail.server", err)
+		}
+		return fault("mail.token_url", g.Refuse(s.Mail.TokenURL))
 	}
 	return nil
 }

@@ -111,9 +111,10 @@ func destinationFields(kind string) (fields []connectionField) {
 		fields = []connectionField{
 			basic("mail.server", inputText), basic("mail.tls", inputSelect, "starttls", "tls", "none"),
 			basic("mail.user", inputText), basic("mail.secret", inputSecret),
+			basic("mail.token_url", inputText), basic("mail.client_id", inputText), basic("mail.client_secret", inputSecret),
 			basic("mail.from", inputText), basic("mail.to", inputLines),
 			advanced("mail.every", inputText), advanced("mail.hello_name", inputText),
-			advanced("mail.token", inputSecret), advanced("mail.ca", inputPEM),
+			advanced("mail.scope", inputText), advanced("mail.token", inputSecret), advanced("mail.ca", inputPEM),
 		}
 	}
 	return append(fields, basic("types", inputChoices, eventChoices()...), basic("partners", inputPartners),

@@ -178,7 +178,7 @@ func (c *connections) open(spec outbox.Spec, secret func(string) (string, error)
 			return outbox.Sink{}, err
 		}
 		m := &targets.Mail{Spec: *spec.Mail, Every: every, Console: c.console(), Secret: secret, Guard: c.guard, Now: c.now}
-		return m.Open()
+		return m.OpenSubscription()
 	case spec.Folder != nil:
 		export, err := c.export(spec.Folder)
 		if err != nil {

@@ -96,12 +96,18 @@ func (c *call) shownChanges(fields []partners.FieldChange) []partners.FieldChang
 }
 
 func (c *call) shownSubscription(s *outbox.Subscription) *outbox.Subscription {
-	if c.seesSecrets() || s.Webhook == nil {
+	if c.seesSecrets() {
 		return s
 	}
 	shown := *s
-	shown.Webhook = new(*s.Webhook)
-	shown.Webhook.URL = secrecy.URL(s.Webhook.URL)
+	if s.Webhook != nil {
+		shown.Webhook = new(*s.Webhook)
+		shown.Webhook.URL = secrecy.URL(s.Webhook.URL)
+	}
+	if s.Mail != nil {
+		shown.Mail = new(*s.Mail)
+		shown.Mail.TokenURL = secrecy.URL(s.Mail.TokenURL)
+	}
 	return &shown
 }
 

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net"
 	"net/netip"
-	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -56,9 +55,6 @@ const (
 	startTLS    = "starttls"
 )
 
-// microsoftScope is the scope of application permissions in Exchange Online.
-const microsoftScope = "https://outlook.office365.com/.default"
-
 func (m *IMAPSpec) complete(s *Spec, fault faultFunc) error {
 	for _, setting := range []Header{{"partner_header", s.PartnerHeader}, {"id_header", s.IDHeader}} {
 		if setting.Value != "" {
@@ -104,24 +100,10 @@ func (m *IMAPSpec) completeLogin(fault faultFunc) error {
 				"path or the secret itself")
 		}
 	}
-	switch {
-	case logins != 1:
+	if logins != 1 {
 		return fault("imap.password_secret", "set exactly one of password_secret, client_secret and token_secret")
-	case m.ClientSecret == "" && m.TokenURL+m.ClientID+m.Scope != "":
-		return fault("imap.client_secret", "is required with token_url, client_id and scope")
-	case m.ClientSecret == "":
-		return nil
 	}
-	u, err := url.Parse(m.TokenURL)
-	switch {
-	case err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http":
-		return fault("imap.token_url", "must be the token endpoint, such as https://login.microsoftonline.com/TENANT/oauth2/v2.0/token")
-	case m.ClientID == "" || !isPlainText(m.ClientID):
-		return fault("imap.client_id", "must be the ID of the application that is registered for the mailbox")
-	case m.Scope == "" && u.Hostname() == "login.microsoftonline.com":
-		m.Scope = microsoftScope
-	}
-	return nil
+	return outbox.CompleteMailClient("imap", m.TokenURL, m.ClientID, m.ClientSecret, &m.Scope, fault)
 }
 
 func (m *IMAPSpec) completeFolders(fault faultFunc) error {

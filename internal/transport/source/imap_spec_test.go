@@ -36,7 +36,7 @@ func TestIMAPSpecDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := &IMAPSpec{
-		Host: "imap.example.com:993", TLS: "tls", User: "u", TokenURL: url, ClientID: "c", ClientSecret: "s", Scope: microsoftScope,
+		Host: "imap.example.com:993", TLS: "tls", User: "u", TokenURL: url, ClientID: "c", ClientSecret: "s", Scope: "https://outlook.office365.com/.default",
 		Folder: "INBOX", After: "move", MoveTo: "Processed", Poll: "1m",
 		Senders: map[string]string{"acme.example": "acme", "bolt@acme.example": "bolt"},
 	}

@@ -185,6 +185,13 @@ connection.field.mail.every: Minimum interval between emails
 connection.hint.mail.every: "Per partner. Default: 5m, or 30s for problem.* alone."
 connection.field.mail.hello_name: EHLO name
 connection.field.mail.token: OAuth access token
+connection.hint.mail.token: A fixed token instead of the other credentials. The gateway cannot renew it.
+connection.field.mail.token_url: OAuth token endpoint
+connection.hint.mail.token_url: For OAuth instead of a password, such as https://login.microsoftonline.com/TENANT/oauth2/v2.0/token.
+connection.field.mail.client_id: OAuth client ID
+connection.field.mail.client_secret: OAuth client secret
+connection.field.mail.scope: OAuth scope
+connection.hint.mail.scope: Leave empty for Microsoft 365.
 connection.field.sftp.host: Server
 connection.hint.sftp.host: Host with an optional port, such as sftp.example.com:2222.
 connection.field.sftp.host_keys: Host keys
