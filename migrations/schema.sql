@@ -177,7 +177,9 @@ begin
         (2, 'an address that partners of several organisations share (partners %s)',
             'remove the address from the identifiers of all but one of these partners',
             array(select distinct a.partner_id from partner_identifier a join partner_identifier b using (qualifier, identifier)
-                where a.partner_id <> b.partner_id order by 1))
+                where a.partner_id <> b.partner_id order by 1)),
+        (2, 'the events of an organisation''s partners (subscriptions %s)', 'list the partners, and set include_partners: false',
+            array(select name from subscription where spec @> '{"include_partners": true}' order by 1))
     ) as f (level, feature, remedy, names)
     where cardinality(f.names) > 0;
 end

@@ -124,3 +124,34 @@ func TestAnUnknownOrAmbiguousIDIsRefused(t *testing.T) {
 		t.Errorf("unknown partners of a stored subscription: %v", got)
 	}
 }
+
+func TestEachEventOfAMovedPartnerReachesOneOrganisation(t *testing.T) {
+	north := newStreamRig(t, listing("north"))
+	north.addPartners("south", "cord")
+	spec := listing("south")
+	spec.Name = "south"
+	north.put(spec)
+	south := &streamRig{t: t, pool: north.pool, receiver: &receiver{}}
+	spec.IncludePartners = new(true)
+	south.streams = south.open(spec)
+	north.reopen()
+	move := func(to string) {
+		north.must(func(tx pgx.Tx) error { return outbox.FollowMove(t.Context(), tx, "acme", to) })
+		north.exec(`update partner set organisation_id = $1 where partner_id = 'acme'`, to)
+	}
+	run := func() {
+		north.run()
+		south.run()
+	}
+	north.write("acme", "1")
+	run()
+	north.write("acme", "2")
+	move("south")
+	north.write("acme", "3")
+	run()
+	move("north")
+	north.write("acme", "4")
+	run()
+	north.wantSet("acme 1", "acme 4")
+	south.wantSet("acme 2", "acme 3")
+}

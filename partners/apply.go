@@ -123,6 +123,11 @@ func (s *Store) write(ctx context.Context, tx pgx.Tx, now time.Time, before, aft
 		p.connected = old.connected
 		p.earlier = earlierKeys(old, p.spec, now)
 	}
+	if old != nil && old.spec.Organisation != p.spec.Organisation && s.BeforeMove != nil {
+		if err := s.BeforeMove(ctx, tx, ch.ID, p.spec.Organisation); err != nil {
+			return err
+		}
+	}
 	p.revision = ch.Revision
 	if r := p.spec.Retention; r.Originals != p.migratedOriginals || r.Payloads != p.migratedOriginals {
 		p.migratedOriginals = 0

@@ -39,6 +39,8 @@ type Store struct {
 	ReviewSwitch SwitchReviewer
 	// CheckKey, if not nil, checks a new or changed route.key.
 	CheckKey KeyChecker
+	// BeforeMove, if not nil, is called before a partner is stored with another organisation.
+	BeforeMove func(ctx context.Context, tx pgx.Tx, partner, organisation string) error
 
 	requester *approval.Person // see AsRequester
 	shared    *cache           // see Store.cache

@@ -21,6 +21,8 @@ const (
 		values ('acme-south', 'south', 1, now(), '{}', '[]', now());
 		insert into partner_identifier select partner_id, 'ZZ', 'ACME' from partner`
 
+	organisationSubscription = `insert into subscription (name, spec, from_xid) values ('t', '{"include_partners": true}', '0')`
+
 	setAside = `insert into job_set_aside (job, subject_id, subject, partner_id, error) values ('matching', ` + id + `, 'document', 'acme', '');`
 	rejected = `
 		insert into document (partner_id, document_id, class, type_code, number, state, message_id, message_sha256)
@@ -50,6 +52,8 @@ func TestOnlyAnEarlierReleaseIsRefusedWhileAFeatureIsInUse(t *testing.T) {
 			"payment_checks"},
 		"checks on again":                    {`insert into partner_payment_checks (partner_id, on_since) values ('acme', now())`, ""},
 		"a shared address":                   {sharedAddress, "share (partners acme, acme-south)"},
+		"an organisation's partners":         {organisationSubscription, "partners (subscriptions t)"},
+		"an organisation's own events":       {`insert into subscription (name, spec, from_xid) values ('t', '{"include_partners": false}', '0')`, ""},
 		"set aside":                          {setAside, "set aside"},
 		"set aside and rejected":             {setAside + rejected, ""},
 		"set aside, rejected after release":  {setAside + rejected + `update payment set was_released = true`, "set aside"},
@@ -76,9 +80,10 @@ func TestOnlyAnEarlierReleaseIsRefusedWhileAFeatureIsInUse(t *testing.T) {
 			if err != nil || (len(unknown) == 1) != (c.feature != "") {
 				t.Errorf("features: %v, %v", unknown, err)
 			}
+			isNew := c.sql == sharedAddress || c.sql == organisationSubscription
 			for _, write := range guarded {
 				const edigw = `set local application_name = 'edigw'; set local edigw.level = `
-				if err := try(t, tx, edigw+"1;"+write); pgtx.HasState(err, "23001") != (c.sql == sharedAddress) || err != nil && c.sql != sharedAddress {
+				if err := try(t, tx, edigw+"1;"+write); pgtx.HasState(err, "23001") != isNew || err != nil && !isNew {
 					t.Errorf("release 0.9: %s: %v", write, err)
 				}
 				for _, session := range []string{`set local application_name = 'psql'`, edigw + strconv.Itoa(rollback.Level)} {
