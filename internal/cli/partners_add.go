@@ -17,6 +17,7 @@ import (
 
 type partnersAdd struct {
 	Partner     string   `arg:"" help:"ID for the new partner: up to 40 lower-case letters, digits, dots, hyphens and underscores."`
+	Like        string   `placeholder:"PARTNER" help:"Add this known partner to another organisation: copy its name, addresses, types, certificates, connection and reading settings. The other flags take precedence."`
 	Name        string   `placeholder:"TEXT" help:"Display name (default: the ID)."`
 	Identifiers []string `name:"identifier" sep:"none" placeholder:"QUALIFIER:ID" help:"The partner's UNB or ISA address, such as 14:9520001000010 or ZZ:ACME. Repeatable."`
 	Receive     []string `placeholder:"TYPE" help:"Comma-separated message types that the partner sends, such as INVOIC,DESADV (default: invoices and despatch advices in any format)."`
@@ -56,17 +57,27 @@ type partnersAdd struct {
 	Folder             bool     `group:"Other ways to send:" xor:"channel" help:"Write documents to the partner's folder in the gateway's --send-dir."`
 
 	actionFlags
+
+	known knownSupplier
 }
 
 // Run applies the partner on the configuration as it was before the first look-up, so that it cannot overwrite a partner
 // or organisation that somebody else changes meanwhile.
 func (c *partnersAdd) Run(a *app) error {
-	if err := c.checkFlags(); err != nil {
+	if err := c.checkFlags(); err != nil && c.Like == "" { // otherwise the known partner may complete them
 		return err
 	}
 	gw, err := a.client(c.connection)
 	if err != nil {
 		return err
+	}
+	if c.Like != "" {
+		if c.known, err = a.readKnownSupplier(gw, c.Like); err != nil {
+			return err
+		}
+		if err := c.checkFlags(); err != nil {
+			return err
+		}
 	}
 	before, err := a.sendPartners(gw, nil, http.MethodPost, "/configuration/diff", "")
 	if err != nil {
@@ -100,7 +111,9 @@ func (c *partnersAdd) Run(a *app) error {
 	return c.printNextSteps(a, spec)
 }
 
-func (c *partnersAdd) transports() transports { return transports{c.AS2ID != "", c.AS4ID != ""} }
+func (c *partnersAdd) transports() transports {
+	return transports{c.AS2ID != "" || c.known.transports.as2, c.AS4ID != "" || c.known.transports.as4}
+}
 
 // checkFlags reports a flag that would have no effect without another.
 func (c *partnersAdd) checkFlags() error {
@@ -108,9 +121,10 @@ func (c *partnersAdd) checkFlags() error {
 		broken bool
 		text   string
 	}{
-		{c.AS2ID == "" && c.AS2URL+c.OurAS2ID != "", "--as2-url and --our-as2-id require --as2-id, the partner's AS2 ID"},
-		{c.AS4ID == "" && c.OurAS4ID+c.AS4Profile+c.AS4URL != "", "the AS4 flags require --as4-id, the partner's eb:PartyId"},
+		{!c.transports().as2 && c.AS2URL+c.OurAS2ID != "", "--as2-url and --our-as2-id require --as2-id, the partner's AS2 ID"},
+		{!c.transports().as4 && c.OurAS4ID+c.AS4Profile+c.AS4URL != "", "the AS4 flags require --as4-id, the partner's eb:PartyId"},
 		{c.AS4ID != "" && c.OurAS4ID == "", "--as4-id requires --our-as4-id"},
+		{c.known.transports.as4 && c.OurAS4ID == "", "the partner in --like uses AS4, which requires --our-as4-id"},
 		{(c.AS4URL == "") != (c.AS4Service == "") || (c.AS4URL == "") != (c.AS4Action == ""),
 			"--as4-url, --as4-service and --as4-action must be used together"},
 		{c.HTTPURL == "" && c.HTTPTokenSecret != "", "--http-token-secret requires --http-url"},
@@ -203,7 +217,7 @@ func (c *partnersAdd) organisation(all []api.Organisation) (o partners.Organisat
 		o.AS2.Names, changed = append(o.AS2.Names, c.OurAS2ID), true
 	}
 	switch {
-	case c.AS2ID != "" && c.OurAS2ID == "" && len(o.AS2.Names) != 1:
+	case c.transports().as2 && c.OurAS2ID == "" && len(o.AS2.Names) != 1:
 		return o, false, usage.Errorf("give our AS2 ID with --our-as2-id; organisation %s has %s", o.ID,
 			display.Plural(len(o.AS2.Names), "AS2 ID"))
 	case changed && i >= 0 && all[i].ManagedBy == partners.ByFile:
@@ -253,6 +267,9 @@ func (c *partnersAdd) printNextSteps(a *app, p *partners.PartnerSpec) error {
 	}
 	if p.AcknowledgeBy == "none" {
 		stage += ". It gets no CONTRL, 997 or 999 (acknowledge_by: none)"
+	}
+	if c.Like != "" {
+		stage += ". If a hub or source delivers for " + c.Like + ", list " + p.ID + " there too"
 	}
 	_, err := fmt.Fprintf(a.stdout, "Added partner %s. It %s. Next steps:\n  %s\n", p.ID, stage, strings.Join(next, "\n  "))
 	return err

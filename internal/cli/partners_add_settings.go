@@ -48,7 +48,7 @@ func (c *partnersAdd) channel() string {
 // a hub gets "none", because the default would report every acknowledgement as unsent.
 func (c *partnersAdd) acknowledgeBy() string {
 	hasHub := slices.ContainsFunc(c.Set, func(setting string) bool { return strings.HasPrefix(setting, "route.via=") })
-	if c.transports() == (transports{}) || hasHub {
+	if c.transports() == (transports{}) || hasHub || c.Like != "" {
 		return c.urlTransport()
 	}
 	return cmp.Or(c.urlTransport(), "none")
@@ -94,6 +94,7 @@ func (c *partnersAdd) settings(o *partners.OrganisationSpec, certificates []cert
 	if ourAS2ID == "" && len(o.AS2.Names) > 0 {
 		ourAS2ID = o.AS2.Names[0]
 	}
+	hasAS2URL := c.AS2URL != "" || c.known.hasAS2URL
 	return []flagSetting{
 		{"", "kind", "Partner"},
 		{"", "id", c.Partner},
@@ -111,8 +112,9 @@ func (c *partnersAdd) settings(o *partners.OrganisationSpec, certificates []cert
 		{"", "advise_by", "none"},
 		{"--as2-id", "as2.names", when(c.AS2ID != "", []string{c.AS2ID})},
 		{"--as2-url", "as2.send.url", c.AS2URL},
-		{"--our-as2-id", "as2.send.from", when(c.AS2URL != "", ourAS2ID)}, // stays the same when the organisation gains an ID
-		{"--as4-profile", "as4.profile", when(c.AS4ID != "", cmp.Or(c.AS4Profile, "edelivery-1.15"))},
+		{"--our-as2-id", "as2.send.from", when(hasAS2URL, ourAS2ID)}, // stays the same when the organisation gains an ID
+		{"--as4-profile", "as4.profile", c.AS4Profile},
+		{"", "as4.profile", when(c.AS4ID != "", "edelivery-1.15")},
 		{"--as4-id", "as4.from.id", c.AS4ID},
 		{"--our-as4-id", "as4.to.id", c.OurAS4ID},
 		{"--as4-url", "as4.url", c.AS4URL},
@@ -173,10 +175,19 @@ func (c *partnersAdd) partner(a *app, o *partners.OrganisationSpec) (partners.Sp
 	if err != nil {
 		return partners.Spec{}, err
 	}
+	var given, defaults []partners.Setting
 	for _, s := range c.settings(o, certificates) {
-		if text, _ := json.Marshal(s.value); string(text) != "null" && string(text) != `""` { // all values are plain data
-			putIfAbsent(document, strings.Split(s.key, "."), s.value)
+		setting := partners.Setting{Path: strings.Split(s.key, "."), Value: s.value}
+		switch text, _ := json.Marshal(s.value); { // all values are plain data
+		case string(text) == "null", string(text) == `""`:
+		case s.flag == "":
+			defaults = append(defaults, setting)
+		default:
+			given = append(given, setting)
 		}
+	}
+	for _, s := range slices.Concat(given, c.known.settings, defaults) {
+		s.AddTo(document)
 	}
 	text, err := json.Marshal(document) // JSON is YAML
 	if err != nil {
@@ -187,18 +198,6 @@ func (c *partnersAdd) partner(a *app, o *partners.OrganisationSpec) (partners.Sp
 		return partners.Spec{}, err
 	}
 	return specs[0], nil
-}
-
-// putIfAbsent sets a nested key, unless it or a single value above it has been set.
-func putIfAbsent(into map[string]any, path []string, value any) {
-	if _, taken := into[path[0]]; !taken && len(path) == 1 {
-		into[path[0]] = value
-	} else if !taken {
-		into[path[0]] = map[string]any{}
-	}
-	if below, ok := into[path[0]].(map[string]any); ok && len(path) > 1 {
-		putIfAbsent(below, path[1:], value)
-	}
 }
 
 // explain names the flag behind each invalid setting, in place of a position in a document that the user never saw.

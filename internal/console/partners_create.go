@@ -41,11 +41,19 @@ func (v *visit) partnersNew() error {
 	if err != nil {
 		return err
 	}
+	known, err := v.knownSupplier()
+	if err != nil {
+		return err
+	}
+	if known != nil && v.r.Method != http.MethodPost {
+		v.fillLike(known, organisations)
+	}
 	return v.show("partner_new", struct {
+		Known         *partnersView
 		Organisations []api.Organisation
 		ChannelKeys   []string
 		SetUp         bool
-	}{organisations, newChannelKeys, slices.ContainsFunc(organisations, func(o api.Organisation) bool {
+	}{known, organisations, newChannelKeys, slices.ContainsFunc(organisations, func(o api.Organisation) bool {
 		return o.ManagedBy == partners.ByFile || setupView{Organisation: o}.Archive() > 0
 	})})
 }
@@ -56,7 +64,11 @@ func (v *visit) partnersCreate() error {
 	if _, known := partnersTransports[v.field("transport")]; !known {
 		return objection(http.StatusBadRequest, "error.form")
 	}
-	d := &partnersDraft{visit: v}
+	known, err := v.knownSupplier()
+	if err != nil {
+		return err
+	}
+	d := &partnersDraft{visit: v, known: known}
 	v.joinLists()
 	v.acceptOnlyAgreedTypes()
 	certificates, err := d.certificates()
@@ -103,7 +115,8 @@ type partnersDraft struct {
 	specs  []partners.Spec
 	faults partners.Faults
 
-	ourAS2Name string // the organisation's name towards this partner
+	known      *partnersView // the supplier that is added to another organisation, or nil
+	ourAS2Name string        // the organisation's name towards this partner
 }
 
 // wrong notes the first fault of a field.
@@ -227,11 +240,18 @@ func (d *partnersDraft) certificates() (items []any, err error) {
 }
 
 func (d *partnersDraft) partner(organisation string, certificates []any) error {
+	if d.known != nil && d.field("id") == "" {
+		d.r.Form.Set("id", suggestID(d.known.ID+"-"+organisation))
+	}
 	d.defaultID("")
 	if d.needs("id"); d.field("transport") != "source" { // PDF and XML invoices have no interchange header
 		d.needs("identifiers")
 	}
-	d.checkIdentifiers("identifiers", nil)
+	var confirmed []partners.Identifier
+	if d.known != nil {
+		confirmed = d.known.Spec.Identifiers
+	}
+	d.checkIdentifiers("identifiers", confirmed)
 	if _, err := get[any](d.visit, at("partners", d.field("id"))); err == nil {
 		d.wrong("id", say("partners.taken", d.field("id")))
 	} else if apiserver.AsProblem(err).Status != http.StatusNotFound {
@@ -245,14 +265,19 @@ func (d *partnersDraft) partner(organisation string, certificates []any) error {
 	}
 	transport := partnersTransports[d.field("transport")]
 	document := map[string]any{"kind": "Partner", "organisation": organisation, "contrl": "requested", "advise_by": "none"}
-	// During testing the certificate may follow, so that neither side has to send its own first.
-	if transport.encrypts != "" && d.field("stage") != partners.StageTesting {
-		d.needs("certificates")
+	d.acknowledge(document)
+	if d.known != nil {
+		if err := d.copyKnown(document); err != nil {
+			return err
+		}
 	}
 	if len(certificates) > 0 {
 		document["certificates"] = certificates
 	}
-	d.acknowledge(document)
+	// During testing the certificate may follow, so that neither side has to send its own first.
+	if transport.encrypts != "" && d.field("stage") != partners.StageTesting && document["certificates"] == nil {
+		d.needs("certificates")
+	}
 	keys := []string{"id", "name", "identifiers", "types", "documents.opt_in", "preset", "stage", "agreed_types.receive", "agreed_types.send"}
 	return d.add(document, "", slices.Concat(keys, transport.keys, d.newChannel(document))...)
 }

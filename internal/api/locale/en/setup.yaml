@@ -42,6 +42,12 @@ partners.option.acknowledge_by.as4: Over AS4
 partners.option.acknowledge_by.webhook: To the partner's webhook
 partners.option.acknowledge_by.folder: To the folder set by --acknowledgement-dir
 partners.option.acknowledge_by.none: Never (the partner expects none)
+partners.add_like: Add to another organisation
+partners.like: "This adds {0}, a partner of {1}, to another organisation. Its certificates, message types and reading settings are copied too, but not its tokens, guides, checks or retention. If a hub or source delivers for it, list the new partner there as well."
+partners.field.advise_findings: Report broken rules in an APERAK or 824
+partners.hint.advise_findings: These give the text of each broken guide rule and rejecting check. Send them only if the partner has agreed.
+partners.option.advise_findings.false: "No"
+partners.option.advise_findings.true: "Yes"
 partners.field.contrl: Send a CONTRL
 partners.option.contrl.requested: If the interchange requests it
 partners.option.contrl.always: Always
