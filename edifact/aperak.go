@@ -1,11 +1,13 @@
 package edifact
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
 )
@@ -22,8 +24,8 @@ const (
 // form of APERAK.
 //
 // RFF+ACW and its DTM identify the interchange. Each message gets an ERC with the reason (9321, with 3055 = 92), an
-// explanation and the document number. If the messages do not fit into one APERAK, several APERAK messages are written
-// in one interchange.
+// explanation and the document number, and one more ERC for each error after its first. If the messages do not fit into
+// one APERAK, several APERAK messages are written in one interchange.
 func Advise(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err error) {
 	if ic.ControlReference == "" || ic.Sender.ID == "" || ic.Recipient.ID == "" {
 		return "", nil, errors.New("APERAK requires the control reference, sender and recipient of the interchange")
@@ -42,12 +44,26 @@ func Advise(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err
 	version, _ := contrlType(ic.SyntaxVersion)
 	w := &aperakWriter{ic: ic, a: a, subset: subsetOf(ic, a), Writer: NewWriter(replyEnvelope(ic, version, a.Reference, a.Prepared))}
 	for n, rest := 1, a.Messages; n == 1 || len(rest) > 0; n++ {
-		here := rest[:min(len(rest), maxERC)]
+		here := rest[:fitting(rest)]
 		rest = rest[len(here):]
 		w.aperak(n, here, len(rest) == 0)
 	}
 	content, err = w.Close()
 	return "APERAK", content, err
+}
+
+// groupsOf returns the number of ERC groups of a message.
+func groupsOf(m *edi.AdvisedMessage) int { return min(max(len(m.Errors), 1), maxERC) }
+
+// fitting returns how many of the messages fit into one APERAK.
+func fitting(messages []edi.AdvisedMessage) int {
+	groups := 0
+	for n := range messages {
+		if groups += groupsOf(&messages[n]); groups > maxERC {
+			return n
+		}
+	}
+	return len(messages)
 }
 
 // aperakSubset is the directory that an APERAK is written in.
@@ -103,24 +119,34 @@ func (w *aperakWriter) aperak(n int, messages []edi.AdvisedMessage, last bool) {
 		omitted = w.a.Omitted
 	}
 	if len(messages) == 0 {
-		w.erc()
+		w.erc(w.a.Reason)
 		w.words(w.a.Text, 0)
 	}
 	for i := range messages {
-		m := &messages[i]
-		text := m.Text
-		if text == "" {
-			text = w.a.Text
-		}
-		w.erc()
 		if i < len(messages)-1 {
-			w.words(withErrors(text, m.Errors), 0)
+			w.groupsFor(&messages[i], 0)
 		} else {
-			w.words(withErrors(text, m.Errors), omitted)
+			w.groupsFor(&messages[i], omitted)
 		}
-		w.document(m, w.subset.release != "96A")
 	}
 	w.EndMessage()
+}
+
+// groupsFor writes the ERC groups of m. Each error has its own, because a group holds only one short text.
+func (w *aperakWriter) groupsFor(m *edi.AdvisedMessage, omitted int) {
+	text := cmp.Or(m.Text, w.a.Text)
+	for n := range groupsOf(m) {
+		reason := w.a.Reason
+		if n < len(m.Errors) {
+			reason = edi.AdviceInvalid
+			text = joined(text, located(m.Errors[n]))
+		}
+		w.erc(reason)
+		w.words(text, omitted)
+		w.document(m, w.subset.release != "96A")
+		text = ""
+		omitted = 0
+	}
 }
 
 // bgm writes the result. Standard UN/EDIFACT uses 1001 (313 if rejected, otherwise 312) and the response type (4343).
@@ -156,13 +182,18 @@ func (w *aperakWriter) prepared() {
 }
 
 // document writes an RFF with the document number of m. It writes one with the message reference if there is no number
-// or if both is true.
+// that fits, or if both is true.
 func (w *aperakWriter) document(m *edi.AdvisedMessage, both bool) {
 	subject := &w.ic.Messages[m.Index]
-	if m.Number != "" {
+	limit := 70 // of 1154
+	if w.subset.release == "96A" {
+		limit = 35
+	}
+	numbered := m.Number != "" && utf8.RuneCountInString(m.Number) <= limit
+	if numbered {
 		w.Segment("RFF", E(documentReference(subject.Type.Type), m.Number))
 	}
-	if both || m.Number == "" {
+	if both || !numbered {
 		w.Segment("RFF", E("AGO", strings.TrimPrefix(subject.Reference, referencePrefix)))
 	}
 }
@@ -181,7 +212,7 @@ func documentReference(messageType string) string {
 }
 
 // erc writes the reason code. Agency 92 (3055) means that the code is assigned by the buyer.
-func (w *aperakWriter) erc() { w.Segment("ERC", E(string(w.a.Reason), "", "92")) }
+func (w *aperakWriter) erc(reason edi.AdviceReason) { w.Segment("ERC", E(string(reason), "", "92")) }
 
 // words writes an FTX with the number of omitted messages, if any, and text, truncated to fit.
 func (w *aperakWriter) words(text string, omitted int) {
@@ -212,16 +243,15 @@ func (w *aperakWriter) printable(text string) string {
 	}, text)
 }
 
-// withErrors appends the location and description of each error to text.
-func withErrors(text string, errs []*edi.Error) string {
-	for _, e := range errs {
-		place := ""
-		if e.Tag != "" && e.Segment > 0 {
-			place = fmt.Sprintf("%s, segment %d: ", e.Tag, e.Segment)
-		}
-		text = joined(text, place+e.Text)
+// located returns the location and description of an error.
+func located(e *edi.Error) string {
+	switch {
+	case e.Tag == "" || e.Segment == 0:
+		return e.Text
+	case e.Element == 0:
+		return fmt.Sprintf("%s, segment %d: %s", e.Tag, e.Segment, e.Text)
 	}
-	return text
+	return fmt.Sprintf("%s, segment %d, element %d: %s", e.Tag, e.Segment, e.Element, e.Text)
 }
 
 // wrapped word-wraps text into lines of up to width characters. Text beyond the line limit, most, is replaced by "...".

@@ -107,7 +107,7 @@ func comesBack(t *testing.T, ic *edi.Interchange, a edi.Advice, text string, mes
 				t.Errorf("%+v", o)
 			}
 			for _, about := range o.About {
-				if about.Number == a.Messages[named].Number {
+				if named < len(a.Messages) && about.Number == a.Messages[named].Number {
 					named++
 					break
 				}
@@ -165,6 +165,33 @@ func TestAdviseOnWhatCannotBe(t *testing.T) {
 	} {
 		if _, b, err := Advise(c.ic, c.a); err == nil {
 			t.Errorf("an APERAK %s: %s", name, b)
+		}
+	}
+}
+
+func TestEveryErrorKeepsItsTextAndStaysText(t *testing.T) {
+	for _, level := range []string{"UNOA", "UNOC"} {
+		ic := one(t, Reader{}, "UNB+"+level+":3+S+R+261128:2359+REF'UNH+1+INVOIC:D:96A:UN'UNT+2+1'UNH+2+INVOIC:D:96A:UN'UNT+2+2'UNZ+2+REF'")
+		var errs []*edi.Error
+		for n := range 600 { // two such messages need two APERAKs
+			text := fmt.Sprintf("RULE%d '+:?\r\nUNZ+1' Größe 東 %s", n, strings.Repeat("?", 400))
+			errs = append(errs, &edi.Error{Text: text, Location: edi.Location{Tag: "LIN", Segment: 7, Element: 3}})
+		}
+		_, got, err := Advise(ic, edi.Advice{Reference: "77", Prepared: prepared, Acceptance: edi.Accepted, Reason: edi.AdviceTaken,
+			Messages: []edi.AdvisedMessage{{Index: 0, Number: strings.Repeat("N", 36), Errors: errs}, {Index: 1, Number: "A'B+C", Errors: errs}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		own := one(t, Reader{}, string(got))
+		if len(findings(own)) > 0 || len(own.Messages) != 2 {
+			t.Fatalf("%s: %d messages, %v", level, len(own.Messages), findings(own))
+		}
+		text := strings.ToUpper(string(got))
+		for part, want := range map[string]int{"ERC+INVALID:": 1200, "LIN, SEGMENT 7, ELEMENT 3?: RULE599 ?'?+?:?? UNZ?+1?'": 2,
+			"RFF+IV:A?'B?+C'": 601, "RFF+AGO:1'": 601, "NNN": 0, "\n": 0, "東": 0, strings.Repeat("??", freeTextWidth+1): 0} {
+			if n := strings.Count(text, part); n != want {
+				t.Errorf("%s: %q occurs %d times, want %d", level, part, n, want)
+			}
 		}
 	}
 }

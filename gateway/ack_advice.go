@@ -19,6 +19,16 @@ const maxAdvised = 10_000
 // nameable returns the messages that an advice lists.
 func nameable(messages []int) []int { return messages[:min(len(messages), maxAdvised)] }
 
+// limitFindings bounds the size of an advice: once it lists maxAdvised findings, each further message keeps only its first.
+func limitFindings(messages []edi.AdvisedMessage) {
+	left := maxAdvised
+	for n := range messages {
+		m := &messages[n]
+		m.Errors = m.Errors[:min(len(m.Errors), max(left, 1))]
+		left -= len(m.Errors)
+	}
+}
+
 // errFewerMessages means that a stored payload now parses into fewer messages than it did on receipt.
 var errFewerMessages = errors.New("the stored interchange now parses into fewer messages than when it was received")
 
@@ -76,13 +86,20 @@ func (g *Gateway) numberAdvice(ctx context.Context, p *part) error {
 // advise returns the outbox event for an APERAK or 824 on p, or nil if none is due. If the advice cannot be written,
 // that is logged and must not block the decision.
 func (g *Gateway) advise(p *part, now time.Time, a edi.Advice) (*outbox.Event, error) {
+	return g.adviseAs(p, now, p.advice, a)
+}
+
+// adviseAs is advise with a control reference other than p.advice.
+func (g *Gateway) adviseAs(p *part, now time.Time, reference string, a edi.Advice) (*outbox.Event, error) {
 	if !p.advises() {
 		return nil, nil
 	}
-	if p.advice == "" {
+	if reference == "" {
 		return nil, fmt.Errorf("create the application advice for %s: no control reference was leased", p.key.ID)
 	}
-	a.Reference, a.Prepared = p.advice, now
+	a.Reference = reference
+	a.Prepared = now
+	limitFindings(a.Messages)
 	kind, b, err := p.format.Advise(p.ic, a)
 	if err != nil {
 		g.Log.Error("failed to write the application advice", "partner", p.owner.ID, "message_id", p.key.ID, "err", err)
@@ -91,7 +108,7 @@ func (g *Gateway) advise(p *part, now time.Time, a edi.Advice) (*outbox.Event, e
 	if b == nil {
 		return nil, nil
 	}
-	e := g.acknowledgementEvent(p, now, p.route(partners.ForAdvices), p.advice, functionalOf(kind, b))
+	e := g.acknowledgementEvent(p, now, p.route(partners.ForAdvices), reference, functionalOf(kind, b))
 	return &e, nil
 }
 
@@ -138,20 +155,28 @@ func (g *Gateway) adviseOn(p *part, now time.Time, messages []int, a edi.Advice)
 	if len(messages) == 0 || !p.advises() {
 		return nil, nil
 	}
+	if err := g.listMessages(p, &a, messages); err != nil {
+		return nil, err
+	}
+	return g.advise(p, now, a)
+}
+
+// listMessages adds mapped messages to a, with their document numbers.
+func (g *Gateway) listMessages(p *part, a *edi.Advice, messages []int) error {
 	named := nameable(messages)
 	numbers, err := g.documentNumbers(p, named)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	a.Omitted = len(messages) - len(named)
 	for n, i := range named {
 		a.Messages = append(a.Messages, edi.AdvisedMessage{Index: i, Number: numbers[n]})
 	}
-	return g.advise(p, now, a)
+	return nil
 }
 
-// adviseRefused returns an advice on messages that were rejected during processing.
-func (g *Gateway) adviseRefused(r *result, now time.Time, messages []int) (*outbox.Event, error) {
+// adviseRefused returns an advice on rejected messages, with the given control reference.
+func (g *Gateway) adviseRefused(r *result, now time.Time, messages []int, reference string) (*outbox.Event, error) {
 	p := r.p
 	if len(messages) == 0 || !p.advises() {
 		return nil, nil
@@ -159,8 +184,8 @@ func (g *Gateway) adviseRefused(r *result, now time.Time, messages []int) (*outb
 	named := nameable(messages)
 	a := edi.Advice{Acceptance: edi.Rejected, Reason: edi.AdviceInvalid, Text: adviseInvalid, Omitted: len(messages) - len(named)}
 	for _, i := range named {
-		m := edi.AdvisedMessage{Index: i, Errors: append(onlyErrors(p.ic.MessageErrors[i]), onlyErrors(p.errs[i])...)}
-		if len(m.Errors) == 0 && r.variant.Messages[i].Fate == dedup.WithOthers {
+		m := edi.AdvisedMessage{Index: i, Errors: p.advisedFindings(i)}
+		if edi.Worst(m.Errors) < edi.SeverityError && r.variant.Messages[i].Fate == dedup.WithOthers {
 			m.Text = adviseWithRest
 		}
 		a.Messages = append(a.Messages, m)
@@ -168,7 +193,7 @@ func (g *Gateway) adviseRefused(r *result, now time.Time, messages []int) (*outb
 	if err := g.numberRefused(p, a.Messages); err != nil {
 		return nil, err
 	}
-	return g.advise(p, now, a)
+	return g.adviseAs(p, now, reference, a)
 }
 
 // numberRefused fills in the document numbers of rejected messages, where they can be mapped.

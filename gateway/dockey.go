@@ -47,7 +47,10 @@ func (g *Gateway) checkDocumentKeys(ctx context.Context, s *pgtx.Tx, pl *plan) e
 		}
 	}
 	pl.queueRechecks(s.Batch)
-	return g.adviseHeld(pl)
+	if err := g.adviseHeld(pl); err != nil {
+		return err
+	}
+	return g.adviseFindings(ctx, s, pl)
 }
 
 // applyDecisions sets the states of the messages that the document check did not post.

@@ -30,7 +30,7 @@ type plan struct {
 	payloads         []storedPayload
 	claims           []*dedup.Key     // new keys, sorted
 	check            doccheck.Check   // zero until documentCheck is called
-	advices          []outbox.Event   // application advices for held documents
+	advices          []outbox.Event   // application advices on held documents and on findings
 	alerts           []*dedup.Alert   // alerts on held documents
 	closed           []dedup.Copy     // transport drifts that close because their interchange arrived under another ID
 	released         []releasedAlert  // drifts that close because the settings have changed
@@ -61,6 +61,8 @@ type result struct {
 	item    Item
 
 	functional *FunctionalAcknowledgement // to be sent separately from the response
+
+	rejectionAdvice *outbox.Event // the entry of plan.advices that reports its rejected messages
 }
 
 // driftChange is a change to a drift alert.

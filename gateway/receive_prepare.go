@@ -71,6 +71,9 @@ func (g *Gateway) prepareInterchanges(ctx context.Context, in *deliveryState) er
 		if err := g.gatherEvidence(ctx, in, p, in.keys[p.key]); err != nil {
 			return err
 		}
+		if err := g.numberFindingAdvices(ctx, p, in.keys[p.key] != nil); err != nil {
+			return err
+		}
 	}
 	return g.presignResponse(ctx, in)
 }

@@ -113,6 +113,8 @@ type part struct {
 
 	fileDigests [][32]byte // nil until digestFiles is called
 
+	findingAdvices findingAdvices
+
 	keepRejected bool // see documents.Reading.KeepRejected
 
 	failure *Diagnosis // why the first dead message failed

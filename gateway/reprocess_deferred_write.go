@@ -116,7 +116,7 @@ func (x *deferredJob) isTest() bool {
 }
 
 // notifyRejected queues a notice about messages that were acknowledged positively and that this attempt rejected. It
-// adds an application advice, unless a functional acknowledgement with the same news is being sent.
+// adds an application advice, unless the plan has one, or a functional acknowledgement with the same news is being sent.
 func (x *deferredJob) notifyRejected(tx *pgtx.Tx, r *result) (err error) {
 	var rejected []int
 	for i := range r.before {
@@ -128,10 +128,12 @@ func (x *deferredJob) notifyRejected(tx *pgtx.Tx, r *result) (err error) {
 		return nil
 	}
 	var advice *outbox.Event
-	if r.functional == nil || x.in.acknowledgeBy(r.p) == "" {
-		advice, err = x.g.adviseRefused(r, x.in.now, rejected)
-	}
 	data := map[string]any{"message_id": x.ref.ID, "payload_sha256": hexOf(x.v.SHA256), "messages": countRefused(x.v), "told_positively": true}
+	if r.rejectionAdvice != nil {
+		data["advice"] = adviceIn(r.rejectionAdvice)
+	} else if r.functional == nil || x.in.acknowledgeBy(r.p) == "" {
+		advice, err = x.g.adviseRefused(r, x.in.now, rejected, r.p.advice)
+	}
 	return errors.Join(err, outbox.QueueEvents(tx.Batch, append(withAdvice(nil, advice, data), x.event(outbox.KindNotice, outbox.NoticeRefused, data))))
 }
 

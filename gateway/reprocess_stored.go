@@ -108,5 +108,8 @@ func (g *Gateway) prepareStored(ctx context.Context, in *deliveryState, v *dedup
 	if p.number, err = g.nextControlNumber(ctx, p); err != nil {
 		return err
 	}
+	if err := g.numberFindingAdvices(ctx, p, true); err != nil {
+		return err
+	}
 	return g.numberAdvice(ctx, p)
 }

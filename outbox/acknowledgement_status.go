@@ -99,3 +99,14 @@ func (s Acknowledgements) Outstanding(ctx context.Context, partners []string, re
 type Querier interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }
+
+// HasAdvice reports whether an application advice has been written for a payload of key k.
+func HasAdvice(ctx context.Context, q pgrows.Querier, k Key, payload []byte) (bool, error) {
+	has, err := pgrows.One(ctx, q, pgx.RowTo[bool], `
+		select exists (select from functional_acknowledgement a
+			where a.partner_id = $1 and a.message_id = $2 and a.payload_sha256 = $3 and `+recordIsAdvice+`)`, k.Partner, k.ID, payload)
+	if err != nil {
+		return false, fmt.Errorf("look for an application advice on %s: %w", k.ID, err)
+	}
+	return has, nil
+}

@@ -103,6 +103,7 @@ func (d *document) partner(body ast.Node) *PartnerSpec {
 		field{"acknowledge_url", d.text(&s.AcknowledgeURL, 2000)},
 		field{"acknowledge_secret", d.shortName(&s.AcknowledgeSecret)},
 		field{"advise_by", d.oneOf(&s.AdviseBy, asAcknowledged, "webhook", "folder", "as2", "as4", "none")},
+		field{"advise_findings", d.boolean(&s.AdviseFindings)},
 		field{"hand_over", d.oneOf(&s.HandOver, "none", "folder")},
 		field{"silence", d.silence(&s.Silence)},
 		field{"reading", d.reading(&s.Reading)},

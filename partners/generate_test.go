@@ -83,7 +83,7 @@ func anyPartner(t *rapid.T) *partners.PartnerSpec {
 		".Documents.Roles.Parties": anyRoles(t, "supplier", "none"), ".Documents.Roles.References": anyRoles(t, "order"), ".Documents.Roles.Dates": anyRoles(t, "due"), ".Documents.Roles.Amounts": anyRoles(t, "line_net"),
 		".Documents.Roles.Totals": anyRoles(t, "payable"), ".Documents.Roles.Quantities": anyRoles(t, "free"), ".Documents.Roles.Prices": anyRoles(t, "gross"), ".Documents.Roles.Texts": anyRoles(t, "note"),
 		".Documents.Roles.Types": anyRoles(t, "invoice"), ".Documents.Roles.Functions": anyRoles(t, "original"),
-		".AcknowledgeBy": by, ".AdviseBy": advise, ".AcknowledgeURL": address, ".AcknowledgeSecret": secret,
+		".AcknowledgeBy": by, ".AdviseBy": advise, ".AdviseFindings": advise == "folder", ".AcknowledgeURL": address, ".AcknowledgeSecret": secret,
 		".FunctionalAcknowledgement": oneOf("by_version", "997", "999"), ".TA1": oneOf("requested", "always", "never"),
 		".CONTRL":     oneOf("requested", "always", "never"),
 		".Processing": anyProcessing(t), ".HandOver": oneOf("none", "folder"), ".Silence": rapid.SampledFrom([]partners.Silence{partners.SilenceAuto, partners.SilenceOff, 1, 72, 9600}).Draw(t, "silence"),

@@ -101,6 +101,7 @@ type Policy struct {
 	CONTRL                 string            // contrl: "requested" (in UNB 0031), "never", or "" to answer every interchange
 	Acknowledge            string            // acknowledge_by: "response", "webhook", "folder", "as2", "as4" or "none"
 	Advise                 string            // advise_by: channel for APERAK and 824, as for Acknowledge; "", "response" and "none" disable them
+	AdviseFindings         bool              // advise_findings
 	AcknowledgeURL         string            // for "webhook"
 	AcknowledgeSecret      string            // name of the signing secret; empty means unsigned
 	HandOver               string            // hand_over: export of posted documents, "none" or "folder"

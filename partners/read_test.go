@@ -105,6 +105,7 @@ func TestRead(t *testing.T) {
 			Checks:                    partners.Checks{"line-repeated": "off"},
 			AcknowledgeBy:             "webhook",
 			AdviseBy:                  "folder",
+			AdviseFindings:            true,
 			AcknowledgeURL:            "https://varied.example/edi",
 			AcknowledgeSecret:         "varied-2026",
 			FunctionalAcknowledgement: "999", TA1: "always", CONTRL: "requested",
@@ -182,7 +183,7 @@ func TestRead(t *testing.T) {
 		want := []string{
 			"testdata/varied.yaml:2 organisation north",
 			"testdata/varied.yaml:15 partner varied",
-			"testdata/varied.yaml:202 partner small",
+			"testdata/varied.yaml:203 partner small",
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Error(diff)

@@ -16,6 +16,7 @@ func (c *configuration) checkHubs(specs []Spec) (faults Faults) {
 	for _, spec := range specs {
 		if spec.Partner != nil {
 			changed[spec.Partner.ID] = spec
+			faults = append(faults, c.checkAdviceChannel(spec)...)
 		}
 	}
 	for id, p := range sorted(c.partners) {
@@ -42,6 +43,20 @@ func (c *configuration) checkHubs(specs []Spec) (faults Faults) {
 		}
 	}
 	return faults
+}
+
+// checkAdviceChannel refuses advise_findings for a partner that no advice can reach, directly or through a hub.
+func (c *configuration) checkAdviceChannel(spec Spec) Faults {
+	p := spec.Partner
+	if !p.AdviseFindings || p.adviseBy() != nowhere && p.adviseBy() != response {
+		return nil
+	}
+	for _, hub := range c.partners {
+		if p.adviseBy() == response && slices.Contains(hub.spec.SpeaksFor, p.ID) {
+			return nil
+		}
+	}
+	return Faults{spec.fault("advise_findings", "needs a channel for APERAK and 824: set advise_by to as2, as4, webhook or folder")}
 }
 
 // partner returns the resolved form of a partner, linked to its hub.

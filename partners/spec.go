@@ -114,6 +114,7 @@ type PartnerSpec struct {
 	AcknowledgeURL    string      `yaml:"acknowledge_url" json:"acknowledge_url"`       // for acknowledge_by: webhook; otherwise "none"
 	AcknowledgeSecret string      `yaml:"acknowledge_secret" json:"acknowledge_secret"` // name of the signing secret; "none" means unsigned
 	AdviseBy          string      `yaml:"advise_by" json:"advise_by"`
+	AdviseFindings    bool        `yaml:"advise_findings,omitempty" json:"advise_findings"`
 	HandOver          string      `yaml:"hand_over,omitempty" json:"hand_over"`
 	Silence           Silence     `yaml:"silence" json:"silence"`
 	Reading           ReadingSpec `yaml:"reading" json:"reading"`
@@ -462,6 +463,7 @@ func (s PartnerSpec) partner(revision int32, connected time.Time, earlier []KeyS
 			CONTRL:                 unless(s.CONTRL, always),
 			Acknowledge:            s.AcknowledgeBy,
 			Advise:                 s.adviseBy(),
+			AdviseFindings:         s.AdviseFindings,
 			AcknowledgeURL:         unless(s.AcknowledgeURL, nowhere),
 			AcknowledgeSecret:      unless(s.AcknowledgeSecret, nowhere),
 			Processing:             s.Processing,

@@ -202,6 +202,12 @@ func TestApply(t *testing.T) {
 				path == ".Retention.Class" || path == ".Retention.Own" { // and without a class nothing is its or the partner's own
 				continue
 			}
+			switch path { // advise_findings needs the channel, so it ends first
+			case ".AdviseBy":
+				path = ".AdviseFindings"
+			case ".AdviseFindings":
+				path = ".AdviseBy"
+			}
 			setLeaf(spec, path, defaults[path])
 			if path == ".Name" {
 				spec.Name = "Other"

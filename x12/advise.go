@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
@@ -116,10 +117,10 @@ func (w *adviceWriter) bgn(version string) {
 func (w *adviceWriter) set(m *edi.AdvisedMessage, version string, last bool) {
 	s := &w.ic.Messages[m.Index]
 	qualifier, number := documentQualifier(s.Type.Type), m.Number
-	if number == "" || utf8.RuneCountInString(number) > 30 {
+	if number == "" || len(number) > 30 || w.plain(number) != number {
 		qualifier, number = "TN", s.Reference
 	}
-	elements := w.oti("T", qualifier, number, &w.ic.Groups[s.Group], version)
+	elements := w.oti("T"+w.verdict(len(m.Errors) > 0), qualifier, number, &w.ic.Groups[s.Group], version)
 	w.Segment("OTI", append(elements, E(s.Reference), E(s.Type.Type), E(s.Type.Release))...)
 	text := m.Text
 	if text == "" {
@@ -133,20 +134,24 @@ func (w *adviceWriter) set(m *edi.AdvisedMessage, version string, last bool) {
 
 // group writes the OTI loop for a whole group, with the interchange control number as its reference.
 func (w *adviceWriter) group(g *edi.Group, version string, last bool) {
-	w.Segment("OTI", w.oti("G", "TN", w.ic.ControlReference, g, version)...)
+	w.Segment("OTI", w.oti("G"+w.verdict(false), "TN", w.ic.ControlReference, g, version)...)
 	w.why(w.a.Text, last)
 }
 
-// oti returns OTI01 to OTI08. A document that is held for review is reported as accepted with errors, because element
-// 110 has an "on hold" code only in later versions.
-func (w *adviceWriter) oti(level, qualifier, number string, g *edi.Group, version string) []Element {
-	verdict := "E"
-	switch w.a.Acceptance {
-	case edi.Rejected:
-		verdict = "R"
-	case edi.Accepted:
-		verdict = "A"
+// verdict returns the second letter of OTI01. A document that is held for review is reported as accepted with errors,
+// because element 110 has an "on hold" code only in later versions.
+func (w *adviceWriter) verdict(hasErrors bool) string {
+	switch {
+	case w.a.Acceptance == edi.Rejected:
+		return "R"
+	case w.a.Acceptance == edi.Accepted && !hasErrors:
+		return "A"
 	}
+	return "E"
+}
+
+// oti returns OTI01 to OTI08.
+func (w *adviceWriter) oti(status, qualifier, number string, g *edi.Group, version string) []Element {
 	date, clock := g.Date, ""
 	if len(date) == 8 && version < "004" {
 		date = date[2:]
@@ -154,7 +159,7 @@ func (w *adviceWriter) oti(level, qualifier, number string, g *edi.Group, versio
 	if n := len(g.Time); n >= 4 && n <= 8 && n%2 == 0 && edi.Digits(g.Time) {
 		clock = g.Time
 	}
-	return []Element{E(level + verdict), E(qualifier), E(number), E(code142(g.Sender.ID)), E(code142(g.Recipient.ID)), E(date), E(clock), E(g.Reference)}
+	return []Element{E(status), E(qualifier), E(number), E(code142(g.Sender.ID)), E(code142(g.Recipient.ID)), E(date), E(clock), E(g.Reference)}
 }
 
 // code142 returns s (GS02 or GS03) if it fits OTI04 or OTI05, and otherwise "". Their data elements, 142 and 124, hold
@@ -191,12 +196,12 @@ func (w *adviceWriter) why(text string, last bool) {
 
 // ted writes a TED. Text that does not fit continues in NTE segments.
 func (w *adviceWriter) ted(code, text string, e *edi.Error) {
-	lines := wrapped(plain(text), tedText, noteText, 1+maxNotes)
+	lines := wrapped(w.plain(text), tedText, noteText, 1+maxNotes)
 	elements := []Element{E(code), E(lines[0])}
-	if e != nil && len(e.Tag) >= 2 && len(e.Tag) <= 3 && e.Segment > 0 {
+	if e != nil && len(e.Tag) >= 2 && len(e.Tag) <= 3 && w.plain(e.Tag) == e.Tag && e.Segment > 0 {
 		elements = append(elements, E(e.Tag), E(strconv.Itoa(e.Segment)))
 		if e.Element > 0 {
-			value := []rune(plain(e.Value))
+			value := []rune(w.plain(e.Value))
 			elements = append(elements, E(strconv.Itoa(e.Element)), E(), E(strings.TrimSpace(string(value[:min(len(value), badData)]))))
 		}
 	}
@@ -206,11 +211,15 @@ func (w *adviceWriter) ted(code, text string, e *edi.Error) {
 	}
 }
 
-// plain replaces non-ASCII characters with question marks, so that any X12 translator can read the text.
-func plain(text string) string {
+// plain makes text readable for any X12 translator. A non-ASCII character becomes a question mark. A delimiter or control
+// character becomes a space here rather than in the Writer, so that no wrapped line is blank or ends in a space.
+func (w *adviceWriter) plain(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= utf8.RuneSelf {
-			return '?'
+			r = '?'
+		}
+		if w.special[r] || unicode.IsControl(r) {
+			return ' '
 		}
 		return r
 	}, text)

@@ -155,3 +155,15 @@ func TestAdviseOnNothing(t *testing.T) {
 		t.Errorf("an 824 on sets of which none is named: %s, %v", b, err)
 	}
 }
+
+func TestTheTextOfAnErrorStaysText(t *testing.T) {
+	ic := read(t, Reader{}, "ISA*00*          *00*          *ZZ*S              *ZZ*R              *261128*2359*^*00501*000000001*0*P*:~"+
+		"GS*IN*SS*RR*20261128*2359*1*X*005010~ST*810*0001~SE*2*0001~GE*1*1~IEA*1*000000001~")
+	text := "rule a: ~SE*1*1~^\r\nGröße " + strings.Repeat("*", 200) + " " + strings.Repeat("x", 70) + " end:"
+	_, got, err := Advise(ic, edi.Advice{Reference: "77", Prepared: time.Date(2026, 11, 30, 9, 5, 0, 0, time.UTC), Acceptance: edi.Accepted,
+		Messages: []edi.AdvisedMessage{{Number: "Ä-1", Errors: []*edi.Error{{Text: text, Location: edi.Location{Tag: "IT1", Segment: 4}}}}}})
+	want := "~OTI*TE*TN*0001*SS*RR*20261128*2359*1*0001*810*005010~TED*024*rule a SE 1 1 Gr??e*IT1*4~NTE*ADD*" + strings.Repeat("x", 70) + " end~SE*6*0001~"
+	if err != nil || !strings.Contains(string(got), want) {
+		t.Errorf("got %s, %v\nwant %s", got, err, want)
+	}
+}

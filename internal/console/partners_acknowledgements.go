@@ -14,7 +14,7 @@ var partnersUnset = map[string]string{
 
 // acknowledgementKeys returns the settings that route acknowledgements over the transports that the partner uses.
 func (p partnersView) acknowledgementKeys() []string {
-	keys := []string{"acknowledge_by", "contrl", "advise_by"}
+	keys := []string{"acknowledge_by", "contrl", "advise_by", "advise_findings"}
 	if p.uses("as4") {
 		keys = append(keys, "as4.url")
 	}

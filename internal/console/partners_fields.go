@@ -74,7 +74,7 @@ func partnersOptions(name string) (options []string) {
 		return []string{"rename", "direct"}
 	case "send.charset":
 		return []string{"UNOA", "UNOB", "UNOC", "UNOD", "UNOE", "UNOF", "UNOW", "UNOY"}
-	case "send.test", "send.renumber", "as2.send.compression":
+	case "advise_findings", "send.test", "send.renumber", "as2.send.compression":
 		return []string{"false", "true"}
 	case "as2.send.signature":
 		return []string{"sha256", "sha384", "sha512", "sha1", "none"}

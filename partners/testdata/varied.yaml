@@ -70,6 +70,7 @@ ta1: always
 contrl: requested
 acknowledge_by: webhook
 advise_by: folder
+advise_findings: true
 acknowledge_url: https://varied.example/edi
 acknowledge_secret: varied-2026
 hand_over: folder

@@ -73,4 +73,5 @@ func (l *outboundTypes) addAnswers(recipient, owner, deliveredBy *partners.Partn
 	}
 	route = owner.Route(partners.ForAdvices, deliveredBy)
 	l.addIf(route.Sends() && reaches(route), "advice", "APERAK", "824")
+	l.addIf(route.Sends() && reaches(route) && policy.AdviseFindings, "findings", "APERAK", "824")
 }

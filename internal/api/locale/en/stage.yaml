@@ -46,6 +46,7 @@ stage.gets.group: For every X12 functional group
 stage.gets.ta1_requested: If ISA14 requests it, or the X12 envelope is rejected
 stage.gets.ta1_always: For every X12 interchange
 stage.gets.advice: If a document is held for review or cannot be processed, and after the decision
+stage.gets.findings: If a message violates our guide, or a check rejects it
 stage.gets.rejection: If an invoice in that syntax is rejected after it was received
 stage.gets.document: When we submit one
 
