@@ -107,7 +107,7 @@ func (n *logRig) apply(yaml string) {
 
 func TestResendRequestAsksOnlyForTheLostFiles(t *testing.T) {
 	t.Parallel()
-	const everything, assurance, restriction = "resend everything", "safe to resend", "only if they are listed"
+	const everything, assurance, restriction = "resend everything from that period and later", "safe to resend", "only if they are listed"
 	n := newLogRig(t)
 	check := func(step string, sendsFiles bool) string {
 		text := n.report(new(daysAgo(2))).Partners[0].Text

@@ -41,6 +41,8 @@ func (r Recovery) ResendRequest(ctx context.Context, p *Partner, lostTests bool)
 
 // resendRequest returns the text that asks a partner to resend its lost messages. An unparsed file under a new transport
 // ID is a new file, so a partner that sends such files is asked for only the listed ones.
+//
+// The request includes later messages, because a power failure can lose the last entries of the receipt log.
 func resendRequest(p *Partner, lostTests, sendsFiles bool) string {
 	wanted, listed := "everything", min(len(p.Messages), 100)
 	if sendsFiles {
@@ -49,7 +51,7 @@ func resendRequest(p *Partner, lostTests, sendsFiles bool) string {
 	var b strings.Builder
 	const form = "2006-01-02 15:04:05"
 	fmt.Fprintf(&b, "We had to restore our EDI gateway from a backup. Messages that you sent between %s and %s "+
-		"UTC were acknowledged but have been lost.\nPlease resend %s from that period, unchanged and "+
+		"UTC were acknowledged but have been lost.\nPlease resend %s from that period and later, unchanged and "+
 		"with the same references. ", p.First.UTC().Truncate(time.Second).Format(form), p.Last.UTC().Add(time.Second).Truncate(time.Second).Format(form), wanted)
 	if p.Missing == 1 {
 		b.WriteString("We know of 1 lost message.\n")
