@@ -74,7 +74,8 @@ func TestDist(t *testing.T) {
 		}
 		for _, name := range []string{"LICENSE", "edigw.service", "edigw.sysusers", "edigw.rules.yaml", "edigw.dashboard.json", "Containerfile",
 			"docs/README.md", "docs/examples/invoice.edi", "examples/consumer/main.go", "deploy/helm/edigw/Chart.yaml",
-			"deploy/nginx/edigw.conf", "deploy/systemd/edigw.socket"} {
+			"deploy/nginx/edigw.conf", "deploy/systemd/edigw.socket", "deploy/systemd/edigw-backup.service",
+			"deploy/systemd/edigw-backup.timer", "deploy/systemd/edigw-container-backup.service"} {
 			if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
 				t.Error(err)
 			}

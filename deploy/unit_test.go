@@ -52,6 +52,29 @@ func TestUnit(t *testing.T) {
 	})
 }
 
+// TestBackupUnits checks the units statically. `make test-deployment` runs them.
+func TestBackupUnits(t *testing.T) {
+	t.Parallel()
+	programs := strings.NewReplacer("/usr/local/bin/edigw", "/bin/true", "/usr/bin/podman", "/bin/true")
+	for _, service := range []string{"edigw-backup.service", "edigw-container-backup.service"} {
+		dir := t.TempDir()
+		for name, source := range map[string]string{
+			"edigw.service": "edigw.service", "edigw-backup.timer": "edigw-backup.timer", "edigw-backup.service": service,
+		} {
+			testkit.WriteFile(t, filepath.Join(dir, name), []byte(programs.Replace(readFile(t, "deploy/systemd/"+source))))
+		}
+		unit, timer := filepath.Join(dir, "edigw-backup.service"), filepath.Join(dir, "edigw-backup.timer")
+		out, err := exec.CommandContext(t.Context(), "systemd-analyze", "verify", "--man=no", unit, timer).CombinedOutput()
+		if err != nil || strings.Contains(string(out), "edigw-backup") {
+			t.Errorf("%s: %v\n%s", service, err, out)
+		}
+	}
+	unit := filepath.Join(root, "deploy/systemd/edigw-backup.service")
+	if out, err := exec.CommandContext(t.Context(), "systemd-analyze", "security", "--offline=true", "--threshold="+exposure, unit).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // sizeIn reads a size, in bytes.
 func sizeIn(t *testing.T, text, pattern string) int64 {
 	t.Helper()
