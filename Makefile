@@ -132,7 +132,7 @@ test-race: setup ## Run the concurrent tests of the receiving path with the race
 	$(GO_RACE) $(RACE_PACKAGES) && exit $${failed:-0}
 
 test-long: setup tools long-tools ## Run the packages that have long tests: drills, real ERPs, the largest inputs and the manual's commands
-	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE)'|^TestNoStepBack' $(or $(PACKAGES),$(LONG_PACKAGES)) || failed=1; \
+	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE)'|^TestNoStepBack|^TestDeployment$$' $(or $(PACKAGES),$(LONG_PACKAGES)) || failed=1; \
 	$(GO_TEST) -tags $(LONG_TAGS) -count=1 -p 1 -run $(IDLE) $(or $(PACKAGES),$(IDLE_PACKAGES)) && exit $${failed:-0}
 
 test-race-all: setup tools ## Run the tests of all concurrent code with the race detector
@@ -146,6 +146,11 @@ test-sweep: setup ## Send every pair of a document and its changed resend throug
 
 test-previous: setup ## Send one simulated trade to the previous release and to this build, and fail on new silent errors (ARGS='-seed 2')
 	@$(DEV) use_tmpfs && $(LONG_TEST) -vet=off ./test/trade -run '^TestNoStepBack' $(ARGS)
+
+test-deployment: ## Follow the manual's installations, upgrade, backups and restores in an emulated Debian machine (PART=container selects one)
+	@test/install machine
+	@$(MAKE) --no-print-directory --silent bin/edigw-$(PREVIOUS_RELEASE).tar.gz
+	@$(DEV) $(LONG_TEST) -vet=off ./docs -run '^TestDeployment$$/$(PART)'
 
 test-plain: setup ## Run the untagged tests without any build settings
 	go test -count=1 ./...
@@ -205,7 +210,7 @@ tools: ## Install the external tools that the integration tests need
 	@test/install
 
 # The weekly job in .github/workflows/ci.yml lists the same parts.
-ALL_PARTS := platforms test-plain test-long test-race-all test-sweep test-previous interop-as2 interop-as4 interop-edi big-invoices big-mail bench-growth
+ALL_PARTS := platforms test-plain test-long test-race-all test-sweep test-previous test-deployment interop-as2 interop-as4 interop-edi big-invoices big-mail bench-growth
 PARTS     ?= $(ALL_PARTS)
 
 release-check: ## Run the checks that CI omits, and print a summary (PARTS='platforms interop-as2' selects some)
@@ -374,6 +379,10 @@ PREVIOUS_RELEASE := $(shell sed -n 's/^const PreviousRelease = "\(.\{8\}\).*/\1/
 bin/edigw-$(PREVIOUS_RELEASE):
 	src=$$(mktemp -d) && trap 'rm -rf "$$src"' EXIT && git archive $(PREVIOUS_RELEASE) | tar -xC "$$src" && \
 		CGO_ENABLED=0 go build -C "$$src" -buildvcs=false -trimpath -ldflags=-w -o "$(CURDIR)/$@" ./cmd/edigw
+
+bin/edigw-$(PREVIOUS_RELEASE).tar.gz:
+	src=$$(mktemp -d) && trap 'rm -rf "$$src"' EXIT && git archive $(PREVIOUS_RELEASE) | tar -xC "$$src" && \
+		archive=$$("$$src/deploy/dist" $(PREVIOUS_RELEASE)) && mv "$$src/$$archive" $@
 
 bench-defaults: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare small invoices, batches, a flood, large invoices and ANALYZE with the previous release (ARGS='-rows batch,flood' selects workloads)
 	go run ./bench/receive -what defaults -seconds 2 -rounds 3 -against bin/edigw-$(PREVIOUS_RELEASE) $(ARGS)

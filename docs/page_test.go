@@ -20,6 +20,8 @@
 // HTML comments configure a page: "after: PATH" runs that page and its predecessors first, and "database: none" on the
 // first of them withholds the database URL, so that the gateway starts its embedded PostgreSQL. "peer: NAME" starts a
 // server that the page connects to; see peers_test.go.
+//
+// The blocks that install a service have no-run. TestDeployment (`make test-deployment`) runs them in a virtual machine.
 package docs_test
 
 import (
@@ -93,7 +95,12 @@ func readFile(t *testing.T, path string) string {
 
 func readPage(t *testing.T, path string) *page {
 	t.Helper()
-	p := &page{path: path, source: readFile(t, path)}
+	return parsePage(t, path, readFile(t, path))
+}
+
+func parsePage(t *testing.T, path, source string) *page {
+	t.Helper()
+	p := &page{path: path, source: source}
 	var open *block
 	var text, code strings.Builder
 	for i, line := range strings.Split(p.source, "\n") {
