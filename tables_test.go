@@ -35,7 +35,7 @@ var readers = map[string][]string{
 	"internal/payables/erp": {"document", "payment", "organisation", "books", "service_health"}, // for released invoices without a hand-over, payment_checks and the wake-up
 	"internal/payables":     {"outbound_message", "payment", "supplier_response"},               // for the date of the orders that the purge is about to delete, and timers
 	"internal/platform/undelivered": {"outbox", "effect", "subscription", "subscription_event", "subscription_stream",
-		"partner"}, // for the one definition of the data that a delivery still needs
+		"original_invoice", "partner"}, // for the one definition of the data that a delivery still needs
 	"outbox":                    {"partner", "organisation", "document"}, // for the partners that a subscription selects, and outdated events
 	"internal/payables/payment": {"document", "recovery_decision"},       // for the partner of an invoice that has no status, and lost revocations
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",

@@ -1437,6 +1437,15 @@ CREATE TABLE public.organisation_revision (
     applied_at timestamp with time zone NOT NULL
 );
 
+CREATE TABLE public.original_invoice (
+    partner_id text NOT NULL COLLATE pg_catalog."C",
+    document_id uuid NOT NULL,
+    subscription text NOT NULL COLLATE pg_catalog."C",
+    event_id uuid NOT NULL,
+    state text NOT NULL COLLATE pg_catalog."C",
+    CONSTRAINT original_invoice_state_check CHECK ((state = ANY (ARRAY['included'::text, 'withheld'::text, 'void'::text, 'separate'::text])))
+);
+
 CREATE TABLE public.outbound_chunk (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     content_id uuid NOT NULL,
@@ -2565,6 +2574,9 @@ ALTER TABLE ONLY public.organisation
 ALTER TABLE ONLY public.organisation_revision
     ADD CONSTRAINT organisation_revision_pkey PRIMARY KEY (organisation_id, revision);
 
+ALTER TABLE ONLY public.original_invoice
+    ADD CONSTRAINT original_invoice_pkey PRIMARY KEY (partner_id, document_id, subscription);
+
 ALTER TABLE ONLY public.outbound_chunk
     ADD CONSTRAINT outbound_chunk_pkey PRIMARY KEY (partner_id, content_id, seq);
 
@@ -3186,6 +3198,8 @@ CREATE INDEX match_reference_document ON public.match_reference USING btree (par
 CREATE INDEX match_reference_order_key ON public.match_reference USING btree (partner_id, regexp_replace(upper(number), '[^A-Z1-9]+'::text, ''::text, 'g'::text)) WHERE (class = 'order'::text);
 
 CREATE INDEX missing_kind ON public.missing USING btree (kind, partner_id, first_at);
+
+CREATE INDEX original_invoice_withheld ON public.original_invoice USING btree (partner_id) WHERE (state = 'withheld'::text);
 
 CREATE INDEX outbound_document_number ON public.outbound_document USING btree (number_form, partner_id);
 

@@ -31,6 +31,8 @@ type Sink struct {
 	// ReadAhead, if not nil, gets the events that will be sent next, in order, and may set the Data of the first ones. The
 	// stream discards Data that it has not sent within about a second, or whose attempt has failed.
 	ReadAhead func(ctx context.Context, next []*Record)
+	// Clearances, if not nil, says which of a partner's invoices may be delivered as originals. It omits unknown ones.
+	Clearances func(ctx context.Context, partner string, invoices []uuid.UUID) (map[uuid.UUID]Clearance, error)
 	// Batch is the maximum number of events for one Send; 0 means 1.
 	Batch int
 	// Rest is how long to wait after a send, so that a partner's events can accumulate. There is no delay after a full
@@ -100,6 +102,9 @@ func (s *Streams) Source() lease.Source {
 			return nil, err
 		}
 		maps.Copy(latest, news)
+		if err := s.queueUnchecked(ctx); err != nil {
+			return nil, err
+		}
 		return s.duePartners(ctx, latest)
 	}
 	return lease.Source{Name: "subscription " + s.Spec.Name, Due: due, Take: s.take}

@@ -32,6 +32,8 @@ type Posting struct {
 	Remember func(ctx context.Context, note string) error
 	// NamedByTime is set if release 0.6 created the subscription, whose translator may therefore take files in name order.
 	NamedByTime bool
+
+	queued uuid.UUID // the event under which a resend of the posting is queued
 }
 
 // PostedMessage identifies a message in its interchange.
@@ -39,6 +41,10 @@ type PostedMessage struct {
 	Index    int
 	SHA256   [32]byte
 	StableID uuid.UUID // of its document.created event; zero if release 0.6 wrote that
+
+	document, event       uuid.UUID
+	needsRelease, cancels bool
+	state                 invoiceState
 }
 
 // The documents of a posting have the same ID except for its last five hexadecimal digits, which are the index of the
@@ -137,7 +143,7 @@ func (l *leasedStream) omitUnwanted(ctx context.Context, list []*Record) error {
 		if err := l.findPostings(ctx, list); err != nil {
 			return err
 		}
-		if err := l.omitAnnouncedEndings(ctx, list); err != nil {
+		if err := l.queueReleased(ctx, list); err != nil {
 			return err
 		}
 		omits = l.omitsOriginal
@@ -158,13 +164,34 @@ func (l *leasedStream) omitsOriginal(r *Record) bool {
 	return err == nil && found && (r.ID != p.First || !p.Wanted)
 }
 
-// errStillAhead reports a resend of an original that the stream has yet to deliver.
+// errStillAhead ends the resend of an original that is not due, because the stream or a release will deliver it.
 var errStillAhead = errors.New("the original has not been delivered yet")
 
-// resendOriginal sends the posting that any of its events belongs to.
+// prepareOriginal sets r.Posting, or removes the body of r if there is nothing to send.
+func (l *leasedStream) prepareOriginal(ctx context.Context, r *Record) (err error) {
+	if slices.Contains(endingTypes, r.Type) {
+		if err = l.checkEnding(ctx, r); err == nil {
+			r.Body = nil
+		}
+		return err
+	}
+	if r.Posting, err = l.readPosting(ctx, r); err != nil {
+		return err
+	}
+	if err := l.withhold(ctx, r, true); err != nil {
+		return err
+	}
+	if len(r.Posting.Messages) == 0 {
+		r.Body = nil
+		return nil
+	}
+	return l.readNote(ctx, r)
+}
+
+// resendOriginal sends the file that has the message of an event.
 func (l *leasedStream) resendOriginal(ctx context.Context, r *Record) ([]Attempt, error) {
-	if err := reversalFor(r); err != nil {
-		return nil, err
+	if slices.Contains(endingTypes, r.Type) {
+		return nil, reversalFor(r)
 	}
 	d, err := createdDataOf(r)
 	if err != nil {
@@ -173,20 +200,34 @@ func (l *leasedStream) resendOriginal(ctx context.Context, r *Record) ([]Attempt
 	if err := l.findPostings(ctx, []*Record{r}); err != nil {
 		return nil, err
 	}
-	if p, found := l.postings[d.posting()]; found {
-		r.ID = p.First
+	if r.Posting, err = l.readPosting(ctx, r); err != nil {
+		return nil, err
 	}
+	queued := r.ID
+	isQueued := func(m PostedMessage) bool { return m.event == queued }
+	own := slices.IndexFunc(r.Posting.Messages, isQueued)
+	if own >= 0 && !r.Posting.Messages[own].state.isInPosting() {
+		return l.sendSeparately(ctx, r, r.Posting.Messages[own])
+	}
+	r.Posting.queued = queued
+	r.ID = l.postings[d.posting()].First
 	if at := l.cursor; r.Place.XID > at.XID || r.Place.XID == at.XID && bytes.Compare(r.ID[:], at.ID[:]) > 0 {
 		return nil, errStillAhead
 	}
-	if r.Posting, err = l.readPosting(ctx, r); err != nil {
+	if err := l.withhold(ctx, r, false); err != nil {
+		return nil, err
+	}
+	if own >= 0 && !slices.ContainsFunc(r.Posting.Messages, isQueued) || len(r.Posting.Messages) == 0 {
+		return nil, errStillAhead // storeStates has queued any message that remains
+	}
+	if err := l.readNote(ctx, r); err != nil {
 		return nil, err
 	}
 	_, log, err := l.streams.send(ctx, []*Record{r})
 	return log, err
 }
 
-// readPosting returns the posting whose first event is r. It must be in l.postings.
+// readPosting returns the posting of event r, without its note. It must be in l.postings.
 func (l *leasedStream) readPosting(ctx context.Context, r *Record) (*Posting, error) {
 	d, err := createdDataOf(r)
 	if err != nil {
@@ -198,17 +239,22 @@ func (l *leasedStream) readPosting(ctx context.Context, r *Record) (*Posting, er
 			where partner_id = $1 and subscription = $2 and lease_id = $3`, r.ID.String(), note)
 	}}
 	events := l.postings[d.posting()]
-	var document, stable uuid.UUID
+	var m PostedMessage
 	var digest []byte
-	err = pgrows.Each(ctx, l.streams.Pool, []any{&document, &digest, &stable}, func() {
-		m := PostedMessage{Index: int(binary.BigEndian.Uint32(document[12:]) & 0xfffff), StableID: stable}
+	columns := []any{&m.document, &m.event, &digest, &m.StableID, &m.needsRelease, &m.cancels, &m.state}
+	err = pgrows.Each(ctx, l.streams.Pool, columns, func() {
+		m.Index = int(binary.BigEndian.Uint32(m.document[12:]) & 0xfffff)
 		copy(m.SHA256[:], digest)
 		p.Messages = append(p.Messages, m)
 	}, `
-		select (body ->> 'document_id')::uuid, decode(body ->> 'message_sha256', 'hex'), `+stableID+` from outbox
+		select (body ->> 'document_id')::uuid, event_id, decode(body ->> 'message_sha256', 'hex'), `+stableID+`,
+			body @> '{"needs_release": true}', body @> '{"function": "cancel"}', coalesce((
+				select state from original_invoice i
+				where i.partner_id = $1 and i.document_id = (body ->> 'document_id')::uuid and i.subscription = $7), '')
+		from outbox
 		where partner_id = $1 and xid = $2 and event_id between $3 and $4 and type = $5 and `+postingOfBody+` = $6
 			and `+hasEffect+`
-		order by 1`, l.partner, r.Place.XID, events.First, events.Last, DocumentCreated, d.posting())
+		order by 1`, l.partner, r.Place.XID, events.First, events.Last, DocumentCreated, d.posting(), l.streams.Spec.Name)
 	if err != nil {
 		return nil, fmt.Errorf("read the posting of event %s: %w", r.ID, err)
 	}
@@ -218,17 +264,22 @@ func (l *leasedStream) readPosting(ctx context.Context, r *Record) (*Posting, er
 	case len(p.Messages) == 0:
 		return nil, Unsendable("interchange %s posted no message that has an effect; dismiss the event", d.MessageID)
 	}
-	err = l.streams.Pool.QueryRow(ctx, `
+	return p, nil
+}
+
+// readNote sets the fields Note and NamedByTime of r.Posting.
+func (l *leasedStream) readNote(ctx context.Context, r *Record) error {
+	err := l.streams.Pool.QueryRow(ctx, `
 		select coalesce(notes ->> $4::text, ''), exists (select from subscription where name = $2 and not stable_names)
 		from subscription_stream where partner_id = $1 and subscription = $2 and lease_id = $3`,
-		l.partner, l.streams.Spec.Name, l.lease, r.ID.String()).Scan(&p.Note, &p.NamedByTime)
+		l.partner, l.streams.Spec.Name, l.lease, r.ID.String()).Scan(&r.Posting.Note, &r.Posting.NamedByTime)
 	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, lease.ErrLost
+		return lease.ErrLost
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the note of event %s: %w", r.ID, err)
+		return fmt.Errorf("read the note of event %s: %w", r.ID, err)
 	}
-	return p, nil
+	return nil
 }
 
 // queueForgetNotes queues the deletion of the notes of the logged events, whose delivery has ended.

@@ -1,18 +1,12 @@
 package outbox
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"strconv"
 
 	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
-
-	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // A translator gets only the partner's files. If a document ends without a file that says so, because an operator has
@@ -33,18 +27,15 @@ type ending struct {
 	DecidedBy string    `json:"decided_by"`
 }
 
-func endingOf(r *Record) (e ending, ok bool) {
-	ok = slices.Contains(endingTypes, r.Type) && json.Unmarshal(r.Body, &e) == nil
-	return e, ok
+func endingOf(r *Record) (e ending) {
+	_ = json.Unmarshal(r.Body, &e) // the gateway wrote it
+	return e
 }
 
-// reversalFor returns an error that wraps errToReverse, or nil if r does not report the end of a document.
+// reversalFor returns the error, which wraps errToReverse, with which an event of endingTypes is parked.
 func reversalFor(r *Record) error {
-	e, ok := endingOf(r)
-	if !ok {
-		return nil
-	}
-	how := "replaced by a file that is not marked as a replacement"
+	e := endingOf(r)
+	how := "replaced, and no file says so"
 	if r.Type == PaymentRejected {
 		how = "rejected"
 	} else if e.Cancelled {
@@ -53,45 +44,37 @@ func reversalFor(r *Record) error {
 	return fmt.Errorf("document %q (%s) was %s: %w", e.Number, e.Document, how, errToReverse)
 }
 
-// omitAnnouncedEndings removes the body of the events about endings that need no reversal. The translator learns of those
-// from the partner's own replacement or cancellation, and the rejection that follows from it needs no second reversal.
-func (l *leasedStream) omitAnnouncedEndings(ctx context.Context, list []*Record) error {
-	superseded := map[*Record]uuid.UUID{}
-	var corrections, xids []string
-	from, to := uuid.Max, uuid.Nil
-	for _, r := range list {
-		e, ok := endingOf(r)
-		switch {
-		case !ok:
-		case r.Type == PaymentRejected && e.DecidedBy == "":
-			r.Body = nil
-		case r.Type == DocumentSuperseded:
-			superseded[r] = e.By
-			corrections = append(corrections, e.By.String())
-			xids = append(xids, strconv.FormatUint(r.Place.XID, 10))
-			if bytes.Compare(e.By[:], from[:]) < 0 { // an event gets its ID after its document
-				from = e.By
-			}
-			if bytes.Compare(r.ID[:], to[:]) > 0 {
-				to = r.ID
-			}
-		}
+// checkEnding returns the result of reversalFor, or nil if the event needs no reversal: the translator never got the document,
+// or has the partner's own replacement or cancellation. The rejection that follows from an ending needs no second reversal.
+func (l *leasedStream) checkEnding(ctx context.Context, r *Record) error {
+	e, s := endingOf(r), l.streams
+	tag, err := s.Pool.Exec(ctx, `
+		update original_invoice set state = 'void'
+		where partner_id = $1 and subscription = $2 and document_id = $3 and state in ('withheld', 'void')`,
+		l.partner, s.Spec.Name, e.Document)
+	if err != nil {
+		return fmt.Errorf("end the withheld invoice %s: %w", e.Document, err)
 	}
-	if len(superseded) == 0 {
+	if tag.RowsAffected() > 0 || r.Type == PaymentRejected && e.DecidedBy == "" {
 		return nil
 	}
-	marked, err := pgrows.All(ctx, l.streams.Pool, pgx.RowTo[uuid.UUID], `
-		select (body ->> 'document_id')::uuid from outbox
-		where partner_id = $1 and xid = any($2::text[]::xid8[]) and event_id between $3 and $4 and type = $5
-			and body ->> 'document_id' = any($6) and coalesce(body ->> 'function', 'replace') in ('replace', 'cancel')`,
-		l.partner, xids, shiftedID(from, 0), shiftedID(to, longestTransaction), DocumentCreated, corrections)
-	if err != nil {
-		return fmt.Errorf("find the corrections of %s: %w", l, err)
-	}
-	for r, by := range superseded {
-		if slices.Contains(marked, by) {
-			r.Body = nil
+	announced := false
+	if r.Type == DocumentSuperseded { // an event gets its ID after its document
+		if err := s.Pool.QueryRow(ctx, `
+			select exists (
+				select from outbox
+				where partner_id = $1 and xid = $3 and event_id between $4 and $5 and type = $6
+					and body ->> 'document_id' = $7::uuid::text and coalesce(body ->> 'function', 'replace') in ('replace', 'cancel'))
+			and not exists (
+				select from original_invoice
+				where partner_id = $1 and subscription = $2 and document_id = $7::uuid and state in ('withheld', 'void'))`,
+			l.partner, s.Spec.Name, r.Place.XID, shiftedID(e.By, 0), shiftedID(r.ID, longestTransaction), DocumentCreated, e.By,
+		).Scan(&announced); err != nil {
+			return fmt.Errorf("find the correction of document %s: %w", e.Document, err)
 		}
 	}
-	return nil
+	if announced {
+		return nil
+	}
+	return reversalFor(r)
 }

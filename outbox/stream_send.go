@@ -100,7 +100,7 @@ func (l *leasedStream) deliver(ctx context.Context) (err error) {
 	}
 	slice, types := cmp.Or(s.Hold, 5*time.Second), s.Spec.Wants()
 	if s.Spec.Originals {
-		types = append(types, endingTypes...)
+		types = slices.Concat(types, endingTypes, []string{PaymentReleased})
 	}
 	for since := time.Now(); ; {
 		list, full, err := l.readBatch(ctx, types)
@@ -111,7 +111,7 @@ func (l *leasedStream) deliver(ctx context.Context) (err error) {
 			return l.sendProblemsAhead(ctx)
 		}
 		sent, err := l.sendBatches(ctx, list, since.Add(slice))
-		if err != nil || l.lease == uuid.Nil { // backOff has ended the lease
+		if err != nil || l.lease == uuid.Nil { // backOff or postpone has ended the lease
 			return err
 		}
 		if sent && s.Sink.Rest > 0 && !full {
@@ -186,6 +186,9 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 		if shortened {
 			continue
 		}
+		if errors.Is(err, errAwaitsChecks) {
+			return sentAny, l.postpone(ctx)
+		}
 		if err == nil {
 			l.readDataAhead(ctx, list)
 			sent, log, err = l.streams.send(ctx, batch)
@@ -227,11 +230,8 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 func (l *leasedStream) prepareBatch(ctx context.Context, batch []*Record) (shortened bool, err error) {
 	if l.streams.Spec.Originals {
 		for _, r := range batch {
-			if err := reversalFor(r); err != nil {
-				return false, err
-			}
-			if r.Posting, err = l.readPosting(ctx, r); err != nil {
-				return false, err
+			if err := l.prepareOriginal(ctx, r); err != nil || r.Body == nil {
+				return err == nil, err
 			}
 		}
 	}
@@ -303,6 +303,18 @@ const releaseSQL = `
 // release ends the lease and makes the stream due after the given delay.
 func (l *leasedStream) release(ctx context.Context, after time.Duration) error {
 	return l.update(ctx, releaseSQL, after)
+}
+
+// postpone saves the progress, and ends the lease for a second.
+func (l *leasedStream) postpone(ctx context.Context) error {
+	err := l.save(ctx)
+	if err == nil {
+		err = l.release(ctx, time.Second)
+	}
+	if err == nil {
+		l.lease = uuid.Nil
+	}
+	return err
 }
 
 // Renew extends the lease.

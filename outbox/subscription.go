@@ -132,7 +132,7 @@ func DeleteTx(ctx context.Context, tx pgx.Tx, name string) error {
 	if err := execOnSubscription(ctx, tx, name, `delete from subscription where name = $1`); err != nil {
 		return err
 	}
-	for _, table := range []string{"subscription_stream", "subscription_event"} {
+	for _, table := range []string{"subscription_stream", "subscription_event", "original_invoice"} {
 		if _, err := tx.Exec(ctx, `delete from `+table+` where subscription = $1`, name); err != nil {
 			return fmt.Errorf("delete subscription %s: %w", name, err)
 		}

@@ -147,13 +147,17 @@ func (s Subscriptions) handovers(ctx context.Context, partners []string, events 
 			case when x.state = 'delivered' then a.at end, o.event_id
 		from unnest($1::text[], $2::uuid[]) as k (partner, event) cross join lateral (
 				select partner_id, event_id, xid, created_at, body ->> 'type' as message_type, `+postingOfBody+` as posting,
-					`+hasEffect+` as has_effect
+					`+hasEffect+` as has_effect, (body ->> 'document_id')::uuid as document_id
 				from outbox where partner_id = k.partner and event_id = k.event limit 1) as o
 			cross join subscription s
-			cross join lateral (select case when not `+wantsOriginals+` then o.event_id else ( -- the first event stands for its posting
-				select event_id from outbox
+			left join original_invoice i on (i.partner_id, i.document_id, i.subscription) = (o.partner_id, o.document_id, s.name)
+			cross join lateral (select case when not `+wantsOriginals+` or i.state <> 'included' then o.event_id else (
+				select event_id from outbox posted -- the first event stands for its posting
 				where partner_id = o.partner_id and xid = o.xid and event_id between (left(o.posting, 13) || repeat('0', 20))::uuid and o.event_id
-					and type = $5 and `+postingOfBody+` = o.posting
+					and type = $5 and `+postingOfBody+` = o.posting and not exists (
+						select from original_invoice
+						where partner_id = o.partner_id and document_id = (posted.body ->> 'document_id')::uuid and subscription = s.name
+							and state <> 'included' offset 0)
 				order by xid, event_id limit 1) end as event_id offset 0) as sent
 			left join subscription_stream t on t.partner_id = o.partner_id and t.subscription = s.name
 			left join subscription_event e on e.partner_id = o.partner_id and e.subscription = s.name and e.event_id = sent.event_id
@@ -164,6 +168,8 @@ func (s Subscriptions) handovers(ctx context.Context, partners []string, events 
 			cross join lateral (select case
 				when a.failure = '' then 'delivered'
 				when e.state = 2 then 'failed'
+				when i.state = 'withheld' then 'pending'
+				when i.state = 'void' then 'not_sent'
 				when e.state is null and o.xid < s.from_xid then 'not_sent'
 				when e.state is null and (o.xid, sent.event_id) <= (t.xid, t.event_id) then case
 					when a.failure is not null then 'not_sent'

@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/reporting"
 	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/outbox"
 )
 
 // purgeDocuments is step 3. It deletes the expired documents, with their lines and packages.
@@ -41,6 +42,10 @@ func (r *run) purgeDocumentsExcept(ctx context.Context, except []string) error {
 			return true, nil
 		}
 		if err := payables.Purge().Forget(ctx, tx, expired); err != nil {
+			return false, err
+		}
+		owners, ids := refsOf(expired).Arrays()
+		if err := outbox.ForgetInvoices(ctx, tx, owners, ids); err != nil {
 			return false, err
 		}
 		has, err := documents.Goes(ctx, tx, expired, true)

@@ -81,6 +81,7 @@ func (s *Server) openSink(spec outbox.Spec) (outbox.Sink, error) {
 	if err != nil {
 		return sink, err
 	}
+	sink.Clearances = s.payables.Payments.Clearances
 	return s.keeper.TrackSink(spec, sink), nil
 }
 

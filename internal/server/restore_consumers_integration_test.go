@@ -22,7 +22,13 @@ import (
 
 const uncertainFiles = `select count(*) from subscription_event where uncertain and state = 2`
 
+// withoutPaymentChecks lets a translator get every invoice at once.
+func (s *site) withoutPaymentChecks() {
+	s.apply(`{kind: Organisation, id: north, identifiers: [{qualifier: "14", id: "9520002000019"}], payment_checks: off}`)
+}
+
 func (s *site) addTranslator() {
+	s.withoutPaymentChecks()
 	s.call("PUT", "/subscriptions/translator", "application/json", `{"originals": true, "folder": {"name": "translator"}}`)
 }
 

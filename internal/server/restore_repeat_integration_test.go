@@ -91,6 +91,7 @@ func TestRestoreOmitsOnlyTheOriginalsThatTheSameSubscriptionGot(t *testing.T) {
 	subscribe := func(name, from string) {
 		s.call("PUT", "/subscriptions/"+name, "application/json", `{"originals": true, "from": "`+from+`", "folder": {"name": "`+name+`"}}`)
 	}
+	s.withoutPaymentChecks()
 	subscribe("translator", "beginning")
 	backup := s.backup()
 	s.send(invoiceA)

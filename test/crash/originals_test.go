@@ -136,6 +136,7 @@ func TestKillOriginals(t *testing.T) {
 	t.Parallel()
 	points := []string{"original staged", "original noted", "original published", "events sent"}
 	site := newSite(t, (len(points)+1)**runs)
+	site.apply(t, "{kind: Organisation, id: north, payment_checks: off}") // the invoices bill one delivery, and would be withheld
 	receiver := start(t, site.url, "EDIGW_EVENT_WORKERS=0")
 	for n := range *runs {
 		for _, point := range points {

@@ -1,8 +1,8 @@
 // Package undelivered defines, in SQL, the events whose delivery has not ended and the data that they keep. Every step of
 // the purge and the inventory use these queries, so they agree on what is still needed.
 //
-// An event is undelivered while it has an unfinished outbound task, while a subscription has parked or queued it, and
-// until every subscription has read it. It keeps the document or sent message that it names, and a received document's
+// An event is undelivered while it has an unfinished outbound task, while a subscription has parked, queued or withheld it,
+// and until every subscription has read it. It keeps the document or sent message that it names, and a received document's
 // deduplication key and payloads.
 //
 // The parameter partners is an SQL expression of type text[].
@@ -61,6 +61,11 @@ func waitingAfter(partners, position string) string {
 		union all
 		select e.partner_id, e.event_id, e.event_month, 'undelivered_event', coalesce(` + WantsOriginals + `, false), ` + body + `
 		from subscription_event e left join subscription s on s.name = e.subscription
+		union all
+		select i.partner_id, i.event_id, o.purge_month, 'undelivered_event', true, o.body
+		from original_invoice i cross join lateral (
+			select purge_month, body from outbox where partner_id = i.partner_id and event_id = i.event_id limit 1) as o
+		where i.state = 'withheld'
 		union all
 		select p.id collate "C", o.event_id, o.purge_month, 'unread_event', ` + WantsOriginals + `, case when ` + wanted + ` then o.body end
 		from subscription s cross join unnest(` + partners + `) as p (id)

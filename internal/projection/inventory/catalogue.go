@@ -119,6 +119,7 @@ var sent = slices.Concat(
 	},
 		deletedWith("functional_acknowledgement", "functional_answer"),
 		deletedWith("outbox", "effect", "effect_attempt", "subscription_event"),
+		deletedWith("document", "original_invoice"),
 		exemptAs(configuration, "subscription"),
 		exemptAs(perPartnerState, "effect_pause", "subscription_stream", "outbox_purged"),
 		exemptAs(gatewayState, "outgoing", "restore_marker", "status_reader"),
