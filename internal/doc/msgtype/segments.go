@@ -6,6 +6,7 @@ import "iter"
 // number, its date, and the number of the order that it refers to. Zero means that the segment has no such element.
 type Opening struct {
 	Number, Date, Order int
+	Purpose             int // X12 element 353
 
 	// After is set if the segment opens a message only when it follows the opening segment with this tag.
 	After string
@@ -15,36 +16,36 @@ type Opening struct {
 var openings = map[string]Opening{
 	"BGM": {Number: 2}, // every EDIFACT message
 
-	"B1":  {Number: 2, Date: 3},            // 990
-	"B10": {Number: 1},                     // 214
-	"B2":  {Number: 4},                     // 204
-	"B3":  {Number: 2, Date: 6},            // 110, 210, 310
-	"BAK": {Number: 3, Date: 9, Order: 3},  // 855
-	"BCA": {Number: 3, Date: 10, Order: 3}, // 865
-	"BCD": {Number: 2, Date: 1, Order: 10}, // 812
-	"BCH": {Number: 3, Date: 11, Order: 3}, // 860
-	"BCT": {Number: 2},                     // 832
-	"BEG": {Number: 3, Date: 5, Order: 3},  // 850
-	"BFR": {Number: 2, Date: 8, Order: 11}, // 830
-	"BGN": {Number: 2, Date: 3},            // 180, 753, 754, 824, 834 and others
-	"BHT": {Number: 3, Date: 4},            // 270, 271, 276 to 278, 837, 857
-	"BIA": {Number: 3, Date: 4},            // 846
-	"BIG": {Number: 2, Date: 1, Order: 4},  // 810, 811
-	"BPR": {Date: 16},                      // 820, 835
-	"BPT": {Number: 2, Date: 3},            // 867
-	"BQT": {Number: 2, Date: 3},            // 840
-	"BRA": {Number: 1, Date: 2},            // 861
-	"BSI": {Number: 1, Date: 2},            // 869
-	"BSN": {Number: 2, Date: 3},            // 856
-	"BSR": {Number: 3, Date: 4},            // 870
-	"BSS": {Number: 2, Date: 3, Order: 10}, // 862
-	"G01": {Number: 2, Date: 1, Order: 4},  // 880
-	"G50": {Number: 3, Date: 2, Order: 3},  // 875
-	"TRN": {Number: 2, After: "BPR"},       // 820, 835
-	"W05": {Number: 2, Order: 3},           // 940
-	"W06": {Number: 2, Date: 3, Order: 6},  // 943, 945
-	"W15": {Number: 2, Date: 1},            // 947
-	"W17": {Number: 3, Date: 2},            // 944
+	"B1":  {Number: 2, Date: 3},                         // 990
+	"B10": {Number: 1},                                  // 214
+	"B2":  {Number: 4},                                  // 204
+	"B3":  {Number: 2, Date: 6},                         // 110, 210, 310
+	"BAK": {Number: 3, Date: 9, Order: 3, Purpose: 1},   // 855
+	"BCA": {Number: 3, Date: 10, Order: 3, Purpose: 1},  // 865
+	"BCD": {Number: 2, Date: 1, Order: 10, Purpose: 11}, // 812
+	"BCH": {Number: 3, Date: 11, Order: 3, Purpose: 1},  // 860
+	"BCT": {Number: 2, Purpose: 10},                     // 832
+	"BEG": {Number: 3, Date: 5, Order: 3, Purpose: 1},   // 850
+	"BFR": {Number: 2, Date: 8, Order: 11, Purpose: 1},  // 830
+	"BGN": {Number: 2, Date: 3, Purpose: 1},             // 180, 753, 754, 824, 834 and others
+	"BHT": {Number: 3, Date: 4, Purpose: 2},             // 270, 271, 276 to 278, 837, 857
+	"BIA": {Number: 3, Date: 4, Purpose: 1},             // 846
+	"BIG": {Number: 2, Date: 1, Order: 4, Purpose: 8},   // 810, 811
+	"BPR": {Date: 16},                                   // 820, 835
+	"BPT": {Number: 2, Date: 3, Purpose: 1},             // 867
+	"BQT": {Number: 2, Date: 3, Purpose: 1},             // 840
+	"BRA": {Number: 1, Date: 2, Purpose: 3},             // 861
+	"BSI": {Number: 1, Date: 2, Purpose: 7},             // 869
+	"BSN": {Number: 2, Date: 3, Purpose: 1},             // 856
+	"BSR": {Number: 3, Date: 4, Purpose: 11},            // 870
+	"BSS": {Number: 2, Date: 3, Order: 10, Purpose: 1},  // 862
+	"G01": {Number: 2, Date: 1, Order: 4},               // 880
+	"G50": {Number: 3, Date: 2, Order: 3},               // 875
+	"TRN": {Number: 2, After: "BPR"},                    // 820, 835
+	"W05": {Number: 2, Order: 3},                        // 940
+	"W06": {Number: 2, Date: 3, Order: 6},               // 943, 945
+	"W15": {Number: 2, Date: 1},                         // 947
+	"W17": {Number: 3, Date: 2},                         // 944
 }
 
 // OpeningOf returns the description of the opening segment with the given tag, if there is one.

@@ -188,6 +188,8 @@ type Held struct {
 
 func (o *Operator) acceptsDrift() bool { return o != nil && o.Held == nil }
 
+func (o *Operator) releases() bool { return o != nil && o.Held != nil }
+
 func (o *Operator) supersedes(id uuid.UUID) bool {
 	if o == nil {
 		return false

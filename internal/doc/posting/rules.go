@@ -51,8 +51,8 @@ var repeatRules = []Rule{
 	{
 		Name: "may-not-be-in-force", Action: Hold,
 		When: "It is not an invoice, its [function](documents.md#issuer-and-function) marks it as a draft, on hold or " +
-			"withdrawn, its content is new, and no operator has seen it.",
-		applies: func(s *situation) bool { return s.Operator == nil && s.Facts.MayBeVoid && s.sameContent() < 0 },
+			"withdrawn, its content is new, and no operator has released it.",
+		applies: func(s *situation) bool { return !s.Operator.releases() && s.Facts.MayBeVoid && s.sameContent() < 0 },
 		detail: func(s *situation, d *Decision) {
 			s.hold(d, suspicionNotInForce, identity.Reason{Code: "not-in-force", Text: "Its message function says that it may " +
 				"not be in force. Post it only if the partner confirms it. To end an earlier document, ask for a cancellation."})

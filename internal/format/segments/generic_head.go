@@ -12,7 +12,7 @@ import (
 // maxGenericOrders bounds the orders that are listed for a generic document. Its segments hold all of them.
 const maxGenericOrders = 100
 
-// genericX12 takes the number, date and orders of a generic document from segment at. An invalid value is skipped.
+// genericX12 takes the number, date, function and orders of a generic document from segment at. An invalid value is skipped.
 func (m *reader) genericX12(s *segment, at int) {
 	d := m.Doc
 	value := func(e int) string {
@@ -21,7 +21,13 @@ func (m *reader) genericX12(s *segment, at int) {
 		}
 		return model.TrimBlanks(s.get(e, 1))
 	}
-	switch head, opens := msgtype.OpeningOf(s.tag); {
+	head, opens := msgtype.OpeningOf(s.tag)
+	if at == 1 {
+		m.genericPurpose(value(head.Purpose))
+	} else if at == 2 && s.tag == "B2A" { // 204
+		m.genericPurpose(value(1))
+	}
+	switch {
 	case s.tag == "BGM" || s.tag == "BSN": // a generic 856 has always been stored without its number and date
 	case opens && (at == 1 || head.After != "" && at <= 3 && m.Places.Body.Segments[1].Is(head.After)):
 		if number := value(head.Number); d.Number == "" && len(number) <= mapping.MaxIndexed {
@@ -37,6 +43,14 @@ func (m *reader) genericX12(s *segment, at int) {
 		m.citeOrder("PRF01", value(1))
 	case (s.tag == "REF" || s.tag == "N9") && m.Role(roles.References, value(1)) == "order":
 		m.citeOrder(value(1), value(2))
+	}
+}
+
+// genericPurpose sets the function if the purpose code says that the message is not in force. Other codes are not interpreted,
+// because the number of an unmapped message does not show which earlier message it would replace or cancel.
+func (m *reader) genericPurpose(purpose string) {
+	if function := msgtype.FunctionOfX12(purpose); msgtype.MayBeVoid(function) {
+		m.Doc.Function = function
 	}
 }
 

@@ -51,6 +51,9 @@ func documentTypes() []documentType {
 			text: x12("SH", "856", "BSN*%s*RE-1*20261127*0900~HL*1**S~N1*VN*MILL~HL*2*1*I~LIN**VN*A1~SN1**5*EA~")},
 		{name: "850", settings: optIn, x12: true,
 			text: x12("PO", "850", "BEG*%s*SA*RE-1**20261127~N1*BY*Mill*92*1~PO1*1*10*EA*9.50**VN*A1~CTT*1~")},
+		{name: "unmapped 850", settings: "types: [\"850\"]\n", x12: true, text: x12("PO", "850", "BEG*%s*SA*RE-1**20261127~CTT*0~")},
+		{name: "unmapped 861", settings: "types: [\"861\"]\n", x12: true, text: x12("RC", "861", "BRA*RE-1*20261127*%s*1~")},
+		{name: "unmapped 204", settings: "types: [\"204\"]\n", x12: true, text: x12("SM", "204", "B2**MILL**RE-1**PP~B2A*%s~")},
 	}
 }
 
@@ -132,5 +135,34 @@ func TestWithdrawalDoesNotDoubleTheGoodsOfItsAdvice(t *testing.T) {
 	r.wantInEffect("after the withdrawals", 1)
 	if held := r.One(`select count(*)::text from drift_alert where state = 'open'`); held != "2" {
 		t.Errorf("%s withdrawals await a decision, want 2", held)
+	}
+}
+
+// The operator compares the interchange with its original, and has not been asked about the function of a message.
+func TestDraftInAnAcceptedDriftIsHeld(t *testing.T) {
+	advice := func(number, function string) string {
+		text := traded(webtest.Trade{Type: "DESADV", Number: number, Quantity: len(number), Function: function})
+		return interchange("1", text[strings.Index(text, "UNH"):strings.Index(text, "UNZ")])
+	}
+	for _, choice := range []gateway.Choice{gateway.ProcessAsNew, gateway.Replace} {
+		t.Run(fmt.Sprint(choice), func(t *testing.T) {
+			r := newRig(t)
+			r.subscribe(outbox.Spec{})
+			r.Receive("acme", "", advice("LS-1", "9"))
+			r.deliver()
+			r.Receive("acme", "", advice("LS-22", "23"))
+			for _, want := range []int{0, 1} { // the second decision is on the draft itself
+				open, err := r.Services.Alerts.List(t.Context(), dedup.AlertFilter{State: dedup.Undecided, Limit: 10})
+				if r.must(err); len(open) != 1 {
+					t.Fatalf("%d decisions are open, want 1", len(open))
+				}
+				_, err = r.Gateway.Decide(t.Context(), gateway.Decision{Alert: open[0].ID, Choice: choice, Reason: "corrected", By: operator})
+				r.must(err)
+				if files := r.deliver(); len(files) != want {
+					t.Fatalf("the translator has %v, want %d files", files, want)
+				}
+				choice = gateway.ProcessAsNew
+			}
+		})
 	}
 }
