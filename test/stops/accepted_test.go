@@ -123,11 +123,9 @@ func acceptedStops() (list []scenario) {
 				send: transmitting(func(r *rig, n int) string {
 					second := map[bool]string{true: plainPDF(n), false: debitNote(n)}[n%2 == 0]
 					return r.zipped(map[string]string{"first": otherInvoice(n), "second": second})
-				})})
-		if name != "imap" { // the email and its rejection each have a row
-			list = append(list, scenario{name: "partly rejected/" + name, setUp: setUp, recover: dismiss, dismissed: true,
+				})},
+			scenario{name: "partly rejected/" + name, setUp: setUp, recover: dismiss, dismissed: true,
 				send: transmitting(func(_ *rig, n int) string { return ofUnsupportedType(n) })})
-		}
 	}
 	list = append(list, attachments()...)
 	list = append(list, hubInTesting(), sampleInFolder(), heldAsDuplicate(), newSubscription(),

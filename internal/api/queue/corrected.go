@@ -16,8 +16,10 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// withoutCorrected omits the rejections whose content has arrived later, under the same key or the same document numbers.
+// withoutCorrected omits the rejections whose content has arrived later, under the same key or the same document numbers. It
+// also omits those of a mailbox, which lists the email itself. A deferred rejection has the transport of its worker.
 func (s *Search) withoutCorrected(ctx context.Context, list []rejection) ([]rejection, error) {
+	list = slices.DeleteFunc(list, func(r rejection) bool { return r.Transport == "imap" })
 	if len(list) == 0 {
 		return nil, nil
 	}
@@ -38,9 +40,10 @@ func (s *Search) withoutCorrected(ctx context.Context, list []rejection) ([]reje
 	}
 	var open []rejection
 	for i, r := range list {
-		r.numbersPosted = posted[i] > 0 && posted[i] >= len(r.DocumentNumbers)
-		// Without a class, a despatch advice would count as the invoice with the same number.
-		if class, _ := identifiedByNumbers(r); !r.numbersPosted || class == "" {
+		awaited := awaitedDocuments(r)
+		r.numbersPosted = posted[i] > 0 && posted[i] >= len(awaited)
+		// Without a type, a despatch advice would count as the invoice with the same number.
+		if !r.numbersPosted || awaited[0].Type == "" {
 			open = append(open, r)
 		}
 	}
@@ -57,43 +60,61 @@ func correctedUnderItsKey(k *dedup.Key, r rejection) bool {
 		bytes.Compare(current.DeliveryID[:], rejected.DeliveryID[:]) > 0
 }
 
-// identifiedByNumbers reports whether a rejection's documents have one class and a number each. The class is empty for an
-// interchange that was rejected for its sender, because its messages were not read.
-func identifiedByNumbers(r rejection) (class string, identified bool) {
-	if r.Diagnosed.Cause == gateway.CauseSenderNotAllowed {
-		return "", len(r.DocumentNumbers) < journal.MaxNumbers
+// awaitedDocuments returns the types and numbers of the documents that a rejection has not accepted, or nil unless all are
+// known. The types are empty for an interchange that was rejected for its sender, because its messages were not read.
+func awaitedDocuments(r rejection) []gateway.DocumentReceipt {
+	withNumbersOfPayload := func(messageType string) (list []gateway.DocumentReceipt) {
+		for _, number := range r.DocumentNumbers {
+			list = append(list, gateway.DocumentReceipt{Type: messageType, Number: number})
+		}
+		return list
+	}
+	if r.Diagnosed.Cause == gateway.CauseSenderNotAllowed && len(r.DocumentNumbers) < journal.MaxNumbers {
+		return withNumbersOfPayload("")
 	}
 	listed := r.Receipt.Documents
-	if r.Receipt.DocumentsOmitted > 0 || len(r.DocumentNumbers) != len(listed) {
-		return "", false
+	if r.Diagnosed.Cause == gateway.CauseSenderNotAllowed || r.Receipt.DocumentsOmitted > 0 {
+		return nil
 	}
-	for _, d := range listed {
-		t := msgtype.Lookup(d.Type)
-		if t == nil || class != "" && class != t.Class {
-			return "", false
-		}
-		class = t.Class
+	awaited := slices.DeleteFunc(slices.Clone(listed), func(d gateway.DocumentReceipt) bool {
+		return d.State == dedup.Posted.String() || d.State == dedup.Absorbed.String() || d.State == dedup.Held.String()
+	})
+	if !slices.ContainsFunc(awaited, func(d gateway.DocumentReceipt) bool { return d.Number == "" }) {
+		return awaited
 	}
-	return class, class != ""
+	// The receipt lacks the number of a message that could not be read. The payload's numbers do not say whose they are.
+	class := classOf(listed[0].Type)
+	oneClass := !slices.ContainsFunc(listed, func(d gateway.DocumentReceipt) bool {
+		return d.Type != listed[0].Type && (class == "" || classOf(d.Type) != class)
+	})
+	if !oneClass || len(r.DocumentNumbers) != len(listed) {
+		return nil
+	}
+	return withNumbersOfPayload(listed[0].Type)
 }
 
-// postedSince counts, by the index of each rejection, its numbers that the partner has posted from a later delivery. An
+// classOf returns the class of a message type, or "" if it has no mapping.
+func classOf(messageType string) string {
+	if t := msgtype.Lookup(messageType); t != nil && t.Class != msgtype.Generic {
+		return t.Class
+	}
+	return ""
+}
+
+// postedSince counts, by the index of each rejection, its awaited documents that the partner has posted from a later delivery. An
 // earlier document does not count, because the rejected one may be its correction. Test data corrects only test data.
 func (s *Search) postedSince(ctx context.Context, list []rejection) (map[int]int, error) {
 	var places []int
-	var partners, classes, numbers, keys []string
+	var partners, types, classes, numbers, keys []string
 	var since []time.Time
 	var partly []bool
 	for i, r := range list {
-		class, identified := identifiedByNumbers(r)
-		if !identified {
-			continue
-		}
-		for _, number := range r.DocumentNumbers {
+		for _, d := range awaitedDocuments(r) {
 			places = append(places, i)
 			partners = append(partners, r.Partner)
-			classes = append(classes, class)
-			numbers = append(numbers, number)
+			types = append(types, d.Type)
+			classes = append(classes, classOf(d.Type))
+			numbers = append(numbers, d.Number)
 			keys = append(keys, r.MessageID)
 			since = append(since, r.first)
 			partly = append(partly, r.Outcome == "partly")
@@ -104,14 +125,15 @@ func (s *Search) postedSince(ctx context.Context, list []rejection) (map[int]int
 	}
 	found, err := pgrows.All(ctx, s.Documents.Pool, pgx.RowTo[int], `
 		select k.place
-		from unnest($1::int[], $2::text[], $3::text[], $4::text[], $5::text[], $6::timestamptz[], $7::bool[])
-			as k (place, partner, class, number, key, since, partly)
+		from unnest($1::int[], $2::text[], $3::text[], $4::text[], $5::text[], $6::timestamptz[], $7::bool[], $8::text[])
+			as k (place, partner, class, number, key, since, partly, type)
 		where exists (
 			select from document d
-			where d.partner_id = k.partner collate "C" and d.number = k.number collate "C" and k.class in ('', d.class)
+			where d.partner_id = k.partner collate "C" and d.number = k.number collate "C"
+				and (d.class = k.class or k.type in ('', split_part(d.message_type, ' ', 1)))
 				and (not d.test or k.key ~ '^(testing|[a-z]+:test):')
 				and (coalesce(d.arrived_at, d.received_at) > k.since or k.partly and d.message_id = k.key collate "C")
-			offset 0)`, places, partners, classes, numbers, keys, since, partly)
+			offset 0)`, places, partners, classes, numbers, keys, since, partly, types)
 	if err != nil {
 		return nil, fmt.Errorf("look for the documents of rejected interchanges: %w", err)
 	}

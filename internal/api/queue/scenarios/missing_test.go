@@ -298,7 +298,29 @@ func TestARejectedTestOfTheTestingStageIsNotKept(t *testing.T) {
 	r.wantRows("rejection", "medium 1")
 }
 
-// Release 0.9 has neither the records nor their cursor.
+func TestAPartlyRejectedInterchangeEndsWhenItsRejectedMessageArrives(t *testing.T) {
+	t.Parallel()
+	for _, rejected := range []string{"PRICAT", "ORDERS"} {
+		t.Run(rejected, func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t)
+			message := "UNH+2+" + rejected + ":D:96A:UN'BGM+220+RE-2+9'DTM+137:20261127:102'UNS+S'UNT+5+2'"
+			r.addInTesting("cove", "")
+			r.goLive("cove")
+			r.Receive("cove", "", invoice("cove", 1, "UNZ+1+", message+"UNZ+2+"))
+			r.Receive("cove", "", invoice("cove", 2)) // another class with its number
+			r.wantRows("rejection", "medium 1")
+			r.purge()
+			r.MustApply(fmt.Sprintf(`{kind: Partner, id: cove, organisation: north, identifiers: [{qualifier: "14", id: %q}], types: [%s]}`,
+				senders["cove"], rejected))
+			envelope, _, _ := strings.Cut(invoice("cove", 3), "UNH")
+			r.Receive("cove", "", envelope+message+"UNZ+1+3'")
+			r.wantRows("rejection")
+		})
+	}
+}
+
+// The records and their cursor are new in this release. TestUpgradeBringsNoOldFailuresBack in test/compat runs the real one.
 func TestAnUpgradeKeepsTheOpenRowsAndBringsNoOldOnesBack(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
@@ -329,7 +351,7 @@ func TestAnUpgradeKeepsTheOpenRowsAndBringsNoOldOnesBack(t *testing.T) {
 			counts[kind] += row.Count
 		}
 	}
-	// The partner that is still in testing has yet to be told what going live leaves behind.
+	// All unmarked documents of a partner that is still in testing count, because going live must list them.
 	if got := fmt.Sprint(counts); got != "map[refusal:2 rejection:1 stray_folder:1 test_flagged:1 testing_stage:3]" {
 		t.Errorf("after the upgrade, the rows count %s", got)
 	}
