@@ -19,6 +19,7 @@ import (
 	gomail "github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
 
+	"github.com/edigw/edigw/internal/platform/secrecy"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -275,7 +276,7 @@ func (m *Mail) authenticate(c *smtp.Client, host string) error {
 		if err != nil {
 			return err
 		}
-		return c.Auth(smtp.XOAuth2Auth(m.Spec.User, token))
+		return secrecy.Login(c.Auth(smtp.XOAuth2Auth(m.Spec.User, token)), token)
 	// QUIRK: some servers accept PLAIN without advertising any mechanism.
 	case m.Spec.Secret != "" && (offers("PLAIN") || offers("LOGIN") || len(mechanisms) == 0):
 		password, err := m.Secret(m.Spec.Secret)
@@ -283,9 +284,9 @@ func (m *Mail) authenticate(c *smtp.Client, host string) error {
 			return err
 		}
 		if offers("LOGIN") && !offers("PLAIN") {
-			return c.Auth(smtp.LoginAuth(m.Spec.User, password, host, false))
+			return secrecy.Login(c.Auth(smtp.LoginAuth(m.Spec.User, password, host, false)), password)
 		}
-		return c.Auth(smtp.PlainAuth("", m.Spec.User, password, host, false))
+		return secrecy.Login(c.Auth(smtp.PlainAuth("", m.Spec.User, password, host, false)), password)
 	}
 	return fmt.Errorf("%w: the server offers %.200q; PLAIN and LOGIN need mail.secret, and XOAUTH2 needs mail.token",
 		errNoMechanism, offered)

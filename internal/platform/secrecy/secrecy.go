@@ -128,3 +128,28 @@ func (s Secrets) Remove(text string) string {
 	}
 	return strings.NewReplacer(pairs...).Replace(text)
 }
+
+// encodedWord matches text that may be base64, in which SASL sends credentials.
+var encodedWord = regexp.MustCompile(`[A-Za-z0-9+/]{8,}={0,2}`)
+
+// Login masks a password or token in the error of a login, also inside base64. The result wraps err. It is nil if err is.
+func Login(err error, secret string) error {
+	if err == nil || len(secret) < minSecret {
+		return err
+	}
+	text := encodedWord.ReplaceAllStringFunc(err.Error(), func(word string) string {
+		if plain, _ := base64.StdEncoding.DecodeString(word); strings.Contains(string(plain), secret) { // it may be cut off
+			return Mask
+		}
+		return word
+	})
+	return maskedError{strings.ReplaceAll(text, secret, Mask), err}
+}
+
+type maskedError struct {
+	text  string
+	cause error
+}
+
+func (e maskedError) Error() string { return e.text }
+func (e maskedError) Unwrap() error { return e.cause }

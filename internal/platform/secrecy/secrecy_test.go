@@ -1,6 +1,9 @@
 package secrecy
 
-import "testing"
+import (
+	"errors"
+	"testing"
+)
 
 func TestURLKeepsOnlyTheLocation(t *testing.T) {
 	for address, want := range map[string]string{
@@ -37,5 +40,13 @@ func TestRemoveMasksRepeatedCredentialsButNoOtherValue(t *testing.T) {
 	got := s.Remove(`a/bcdef a\/bcdef dXNlcjpodW50ZXIy hunter2 opensesame invoices 2 01980c3e-1b2c-7d3e`)
 	if want := "[redacted] [redacted] [redacted] [redacted] [redacted] invoices 2 01980c3e-1b2c-7d3e"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestLoginMasksARepeatedPassword(t *testing.T) {
+	refusal := errors.New("535 refused: AUTH PLAIN AG5vcnRoAHMzY3JldCE= for north with s3cret!")
+	err := Login(refusal, "s3cret!")
+	if want := "535 refused: AUTH PLAIN [redacted] for north with [redacted]"; err.Error() != want || !errors.Is(err, refusal) {
+		t.Errorf("got %q, want %q", err, want)
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/emersion/go-imap/v2"
 	"github.com/emersion/go-imap/v2/imapclient"
 	"github.com/emersion/go-sasl"
+
+	"github.com/edigw/edigw/internal/platform/secrecy"
 )
 
 // Account is a mailbox on a server.
@@ -46,7 +48,7 @@ func (a *Account) connect(ctx context.Context) (*connection, error) {
 		if c.Client, err = a.secure(ctx, c.socket); err != nil {
 			return fmt.Errorf("start TLS with %s: %w", a.Address, err)
 		}
-		return a.logIn(c.Client, credential)
+		return secrecy.Login(a.logIn(c.Client, credential), credential)
 	})
 	if err != nil {
 		_ = socket.Close() // ends the client too
