@@ -21,15 +21,15 @@ func viaEachPartner(stories map[string]func(*story)) map[string]func(*story) {
 			run(s)
 		}
 		all[name+", through a hub"] = func(s *story) {
-			s.introduce(s.stranger(8), s.stranger(9))
+			s.introduce(s.introduction(8), s.introduction(9))
 			run(s)
 		}
 	}
 	return all
 }
 
-// stranger returns a first version that serves only to introduce its supplier.
-func (s *story) stranger(index int) *version {
+// introduction returns a first version that serves only to introduce its supplier.
+func (s *story) introduction(index int) *version {
 	v := s.issue(index, everything)
 	s.oracle.documents = s.oracle.documents[:len(s.oracle.documents)-1]
 	return v

@@ -127,7 +127,7 @@ func TestStoriesOfTheOrderOfVersions(t *testing.T) {
 		{"the last version was not marked, so the batch may return to the original", `
 			invoice; invoice items=A:9:10 -> hold; replace 2 -> supersede; invoice resent-batch=1 -> hold earlier-version`, "3"},
 		{"the last version can no longer be read", replaced + `invoice resent-batch=1 purged=2 -> hold earlier-version`, "2"},
-		{"the batch issues the original anew", `
+		{"the batch issues the original again", `
 			advice x12; advice x12 replacement pallets=1:1:30 -> supersede
 			advice x12 date=2026-03-02T11:00 resent-batch=1 -> hold earlier-version`, "2"},
 		{"the documents are purged, and an operator returns to the original", replaced + `
