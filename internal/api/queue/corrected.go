@@ -63,34 +63,39 @@ func correctedUnderItsKey(k *dedup.Key, r rejection) bool {
 // awaitedDocuments returns the types and numbers of the documents that a rejection has not accepted, or nil unless all are
 // known. The types are empty for an interchange that was rejected for its sender, because its messages were not read.
 func awaitedDocuments(r rejection) []gateway.DocumentReceipt {
-	withNumbersOfPayload := func(messageType string) (list []gateway.DocumentReceipt) {
-		for _, number := range r.DocumentNumbers {
+	withNumbers := func(messageType string, numbers []string) (list []gateway.DocumentReceipt) {
+		for _, number := range numbers {
 			list = append(list, gateway.DocumentReceipt{Type: messageType, Number: number})
 		}
 		return list
 	}
 	if r.Diagnosed.Cause == gateway.CauseSenderNotAllowed && len(r.DocumentNumbers) < journal.MaxNumbers {
-		return withNumbersOfPayload("")
+		return withNumbers("", r.DocumentNumbers)
 	}
-	listed := r.Receipt.Documents
 	if r.Diagnosed.Cause == gateway.CauseSenderNotAllowed || r.Receipt.DocumentsOmitted > 0 {
 		return nil
 	}
-	awaited := slices.DeleteFunc(slices.Clone(listed), func(d gateway.DocumentReceipt) bool {
-		return d.State == dedup.Posted.String() || d.State == dedup.Absorbed.String() || d.State == dedup.Held.String()
-	})
+	var awaited []gateway.DocumentReceipt
+	numbers := slices.Clone(r.DocumentNumbers)
+	for _, d := range r.Receipt.Documents {
+		if d.State != dedup.Posted.String() && d.State != dedup.Absorbed.String() && d.State != dedup.Held.String() {
+			awaited = append(awaited, d)
+		} else if i := slices.Index(numbers, d.Number); i >= 0 {
+			numbers = slices.Delete(numbers, i, i+1)
+		}
+	}
 	if !slices.ContainsFunc(awaited, func(d gateway.DocumentReceipt) bool { return d.Number == "" }) {
 		return awaited
 	}
-	// The receipt lacks the number of a message that could not be read. The payload's numbers do not say whose they are.
-	class := classOf(listed[0].Type)
-	oneClass := !slices.ContainsFunc(listed, func(d gateway.DocumentReceipt) bool {
-		return d.Type != listed[0].Type && (class == "" || classOf(d.Type) != class)
+	// The receipt lacks the number of a message that was not read. The payload's other numbers do not say whose they are.
+	first, class := awaited[0].Type, classOf(awaited[0].Type)
+	oneClass := !slices.ContainsFunc(awaited, func(d gateway.DocumentReceipt) bool {
+		return d.Type != first && (class == "" || classOf(d.Type) != class)
 	})
-	if !oneClass || len(r.DocumentNumbers) != len(listed) {
+	if !oneClass || len(numbers) != len(awaited) {
 		return nil
 	}
-	return withNumbersOfPayload(listed[0].Type)
+	return withNumbers(first, numbers)
 }
 
 // classOf returns the class of a message type, or "" if it has no mapping.
