@@ -142,6 +142,7 @@ func TestRestoreOfAFiveDayOldBackupReplaysTheArchive(t *testing.T) {
 	s.startLater(s.url, 1)
 	send(invoiceA, invoiceB, stranger, trade{reference: 4, number: "PO-1", pieces: 10}, trade{reference: 5, number: "E", pieces: 5})
 	s.expect("0 released", "A released", "B released", "C blocked unconfirmed-account", "E released")
+	s.awaitFiles("translator/acme/*", 5) // all but C
 	s.decide("reject", "B")
 	s.decide("release", "C")
 	s.startLater(s.url, 4)
@@ -155,7 +156,7 @@ func TestRestoreOfAFiveDayOldBackupReplaysTheArchive(t *testing.T) {
 		"F blocked unconfirmed-account", "Y released"}
 	s.expect(statuses...)
 	s.awaitArchived()
-	s.awaitFiles("translator/acme/*", 10)
+	s.awaitFiles("translator/acme/*", 9) // all but F
 	documents := s.one(documentList)
 
 	s.startLater(backup, 5)
@@ -183,7 +184,7 @@ func TestRestoreOfAFiveDayOldBackupReplaysTheArchive(t *testing.T) {
 	s.expect(append(statuses, "Z released")...)
 	s.await(`select h.state from erp_handover h join payment using (document_id) where number = 'Z'`, "delivered")
 	s.awaitFiles("translator/acme/*-20.edi", 1)
-	s.awaitFiles("translator/acme/*", 11)
+	s.awaitFiles("translator/acme/*", 10)
 }
 
 func TestRestoreReplaysHubsFilesAndDeferredMessagesWithoutPaymentChecks(t *testing.T) {
