@@ -69,6 +69,13 @@ func shipNotice(number, purpose string) string {
 		"N1*VN*MILL~\nHL*2*1*I~\nLIN**VN*" + number + "~\nSN1**5*EA~\nSE*8*0001~\nGE*1*1~\nIEA*1*000000001~\n"
 }
 
+// inventory returns an 846, which has no mapping.
+func inventory(number, purpose string) string {
+	return "ISA*00*          *00*          *ZZ*W02            *ZZ*BUYER          *261222*0900*U*00401*000000001*0*P*>~\n" +
+		"GS*IB*W02*BUYER*20261222*0900*1*X*004010~\nST*846*0001~\nBIA*" + purpose + "*MB*" + number + "*20261221~\n" +
+		"SE*3*0001~\nGE*1*1~\nIEA*1*000000001~\n"
+}
+
 func keyOf(payload string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(payload))) }
 
 // Release 0.9 posted tests, drafts and withdrawals as live documents. Consumers have them, so they must stay as they are.
@@ -79,12 +86,13 @@ func TestUpgradeChangesTheEffectOfNoStoredDocument(t *testing.T) {
 	for _, function := range []string{"9", "23", "40", "46", "50"} {
 		others = append(others, invoice("RE-"+function, function), despatchAdvice("LS-"+function, function))
 	}
-	others = append(others, shipNotice("SH-00", "00"), shipNotice("SH-24", "24"),
+	others = append(others, shipNotice("SH-00", "00"), shipNotice("SH-24", "24"), inventory("IN-24", "24"),
 		invoice("RE-A", "9"), invoice("RE-A", "5"), despatchAdvice("LS-B", "9"), despatchAdvice("LS-B", "1"))
 	const ended = 2
-	tests = append(tests, invoice("RE-53", "53"), despatchAdvice("LS-53", "53"), shipNotice("SH-77", "77"))
+	tests = append(tests, invoice("RE-53", "53"), despatchAdvice("LS-53", "53"), shipNotice("SH-77", "77"), inventory("IN-77", "77"))
 
 	s := newSite(t, testkit.PreviousRelease)
+	s.previous.run("", nil, "partners", "set", partner, "types=INVOIC,DESADV,856,846")
 	reference := 1
 	envelop := func(text string) string {
 		reference++

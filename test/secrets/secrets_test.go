@@ -5,6 +5,7 @@
 package secrets_test
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
@@ -45,6 +46,9 @@ type installation struct {
 	markers map[string]string // the name of each secret, by its value
 	echo    string            // the URL of an echoServer
 	hangUp  string            // the address of a server that closes each connection
+	logins  logins
+	// expected lists the credentials, other than those in URLs, that the servers must record in requests.
+	expected []string
 
 	requests, traces, events, emails testkit.LogBuffer
 }
@@ -125,15 +129,19 @@ func start(t *testing.T) *installation {
 	database := pgtest.Prepared(partitions.Ensure)(t)
 	in := &installation{t: t, pool: pgtest.Pool(t, database), secrets: t.TempDir(), markers: map[string]string{}}
 	in.echo, in.hangUp = echoServer(t, &in.requests), serveTCP(t, func(net.Conn) {})
+	in.logins = in.startLogins()
 	if password := in.pool.Config().ConnConfig.Password; len(password) >= 10 {
 		in.known("database password", password)
 	}
+	in.expect(in.marker("proxy password"))
+	in.known("proxy credentials", base64.StdEncoding.EncodeToString([]byte("edigw:"+in.marker("proxy password"))))
 	proxy := filepath.Join(t.TempDir(), "proxy")
 	check(t, os.WriteFile(proxy, []byte("edigw:"+in.marker("proxy password")), 0o600))
-	in.program = site.Program{Binary: testkit.Binary(t), DataDir: t.TempDir()}.With("EDIGW_DATABASE_URL=" + database)
-	in.Gateway = in.program.With("EDIGW_LOG_LEVEL=debug", "EDIGW_ALLOW_TARGETS=127.0.0.1", "EDIGW_SECRETS_DIR="+in.secrets,
-		"EDIGW_MASTER_KEY="+in.known("master key", base64.StdEncoding.EncodeToString([]byte(strings.Repeat("masterky", 4)))),
-		"EDIGW_OUTBOUND_PROXY=http://"+in.hangUp, "EDIGW_OUTBOUND_PROXY_CREDENTIALS="+proxy, "EDIGW_OUTBOUND_PROXY_BYPASS=127.0.0.1",
+	in.program = site.Program{Binary: testkit.Binary(t), DataDir: t.TempDir()}.With("EDIGW_DATABASE_URL="+database,
+		"EDIGW_MASTER_KEY="+in.known("master key", base64.StdEncoding.EncodeToString([]byte(strings.Repeat("masterky", 4)))))
+	in.Gateway = in.program.With("EDIGW_LOG_LEVEL=debug", "EDIGW_ALLOW_TARGETS=127.0.0.1,localhost", "EDIGW_SECRETS_DIR="+in.secrets,
+		"EDIGW_FORMER_MASTER_KEYS="+in.known("former master key", base64.StdEncoding.EncodeToString([]byte(strings.Repeat("formerky", 4)))),
+		"EDIGW_OUTBOUND_PROXY=http://"+serveTCP(t, in.refuseHTTP), "EDIGW_OUTBOUND_PROXY_CREDENTIALS="+proxy, "EDIGW_OUTBOUND_PROXY_BYPASS=127.0.0.1",
 		"EDIGW_ARCHIVE="+in.echo+"/403/edigw", "EDIGW_ARCHIVE_DELAY=1s", "EDIGW_SECRET_ARCHIVE_ACCESS_KEY=edigw",
 		"EDIGW_SECRET_ARCHIVE_SECRET_KEY="+in.marker("archive key"),
 		"EDIGW_CONSOLE_URL=https://edigw.example", "EDIGW_OIDC_ISSUER="+in.echo+"/500", "EDIGW_OIDC_CLIENT_ID=edigw",
@@ -180,15 +188,28 @@ func (in *installation) addPartners(revision string) (recipients []string) {
 			add(id, fmt.Sprintf(settings, in.url(id+revision, status), in.secret(id), "headers: {X-API-Key: "+in.marker("header of "+id+revision)+"}"))
 		}
 	}
+	l := in.logins
 	add("sftp", fmt.Sprintf("send: {by: sftp, sftp: {host: %q, user: north, password_secret: %s, host_keys: [%q]}}",
-		in.hangUp, in.secret("sftp-send"), hostKey))
+		l.ssh, in.password("sftp-send"), l.hostKey))
+	key, passphrase := in.sshKey("sender")
+	add("sftp-key", fmt.Sprintf("send: {by: sftp, sftp: {host: %q, user: sender, private_key_secret: %s, passphrase_secret: %s, host_keys: [%q]}}",
+		l.ssh, key, passphrase, l.hostKey))
+	add("as2-tls", fmt.Sprintf("send: {by: as2}, as2: {names: [TLS], send: {url: 'https://%s/', signature: none, encryption: none, "+
+		"mdn: unsigned, connection: {ca: %q, client_certificate: %q, client_key_secret: as2-key}}}", l.https, l.ca, in.clientKey("as2-key")))
+	// Only 127.0.0.1 bypasses the proxy.
+	add("proxied", fmt.Sprintf("send: {by: http, http: {url: %q, signing_secret: %s}}",
+		strings.Replace(in.echo, "127.0.0.1", "localhost", 1)+"/500", in.signingSecret("http-signing")))
 	in.api("PUT", "/partners", text, "", "Content-Type", "application/yaml")
 	return recipients
 }
 
-const hostKey = "SHA256:uNiVztksCsDhcc0u9e8BujQXVUpKZIDTMczCvj3tD2s"
+// importKey gives the organisation a private key.
+func (in *installation) importKey() {
+	key, certificate := in.keyPair("north")
+	in.program.Run(in.t, in.knownKey("our key", key)+certificate, "keys", "import", "north", "imported", "-", "--for", "as2_sign")
+}
 
-func (in *installation) addConnections() {
+func (in *installation) addConnections(recipients []string) {
 	put := func(path, format string, args ...any) { in.api("PUT", path, fmt.Sprintf(format, args...), "") }
 	const all = `"types": ["*", "problem.*", "payment.*"], "from": "beginning"`
 	put("/subscriptions/events", `{`+all+`, "webhook": {"url": %q, "secrets": [%q]}}`, recordingServer(in.t, &in.events), in.signingSecret("events"))
@@ -199,20 +220,51 @@ func (in *installation) addConnections() {
 		put("/subscriptions/"+name, `{"from": "beginning", "webhook": {"url": %q, "secrets": [%q], "headers": ["Authorization"]},
 			"secret_values": {"header:authorization": "Bearer %s"}}`, in.url(name, status), in.signingSecret(name), in.marker(name+" header"))
 	}
-	put("/subscriptions/mail", `{"from": "beginning", "mail": {"server": %q, "user": "north", "secret": %q, "from": "a@north.example", "to": ["b@north.example"]}}`,
-		in.hangUp, in.secret("smtp"))
+	l := in.logins
+	for _, login := range []string{"secret", "token"} {
+		put("/subscriptions/mail-"+login, `{"from": "beginning", "mail": {"server": %q, "tls": "tls", "ca": %q, "user": "north", %q: %q,
+			"from": "a@north.example", "to": ["b@north.example"]}}`, l.smtp, l.ca, login, in.password("smtp-"+login))
+	}
+	in.known("SMTP login", base64.StdEncoding.EncodeToString([]byte("\x00north\x00"+in.marker("smtp-secret"))))
 	for _, side := range []string{"subscriptions", "sources"} {
 		selection := map[string]string{"subscriptions": `"from": "beginning"`, "sources": `"partner": "acme"`}[side]
-		put("/"+side+"/kafka", `{%s, "kafka": {"brokers": [%q], "topic": "edi", "mechanism": "scram-sha-256", "user": "north", "secret": %q}}`,
-			selection, in.hangUp, in.secret("kafka-"+side))
-		put("/"+side+"/rabbitmq", `{%s, "rabbitmq": {"brokers": [%q], "queue": "edi", "user": "north", "secret": "stored:password"},
-			"secret_values": {"stored:password": %q}}`, selection, in.hangUp, in.marker("rabbitmq-"+side))
+		withTLS := func(key string) string {
+			return fmt.Sprintf(`"tls": true, "ca": %q, "certificate": %q, "key": %q`, l.ca, in.clientKey(key), key)
+		}
+		put("/"+side+"/kafka", `{%s, "kafka": {"brokers": [%q], "topic": "edi", "mechanism": "plain", "user": "north", "secret": %q, %s}}`,
+			selection, l.kafka, in.password("kafka-"+side), withTLS("kafka-key-"+side))
+		in.expect(in.marker("rabbitmq-" + side))
+		put("/"+side+"/rabbitmq", `{%s, "rabbitmq": {"brokers": [%q], "queue": "edi", "user": "north", "secret": "stored:password", %s},
+			"secret_values": {"stored:password": %q}}`, selection, l.rabbitMQ, withTLS("rabbitmq-key-"+side), in.marker("rabbitmq-"+side))
 	}
 	put("/sources/sftp", `{"partner": "acme", "sftp": {"host": %q, "user": "north", "password_secret": %q, "host_keys": [%q], "directory": "out"}}`,
-		in.hangUp, in.secret("sftp-source"), hostKey)
-	put("/sources/imap", `{"partner": "acme", "imap": {"host": %q, "user": "north", "senders": {"acme.example": "acme"},
-		"token_url": %q, "client_id": "edigw", "client_secret": %q, "scope": "mail"}}`,
-		in.hangUp, in.url("imap token_url", 400), in.secret("imap"))
+		l.ssh, in.password("sftp-source"), l.hostKey)
+	key, passphrase := in.sshKey("poller")
+	put("/sources/sftp-key", `{"partner": "acme", "sftp": {"host": %q, "user": "poller", "private_key_secret": %q, "passphrase_secret": %q,
+		"host_keys": [%q], "directory": "out"}}`, l.ssh, key, passphrase, l.hostKey)
+	for name, login := range map[string]string{
+		"imap-password": fmt.Sprintf(`"password_secret": %q`, in.password("imap-password")),
+		"imap-token":    fmt.Sprintf(`"token_secret": %q`, in.password("imap-token")),
+		"imap-client": fmt.Sprintf(`"token_url": %q, "client_id": "edigw", "client_secret": %q, "scope": "mail"`,
+			in.url("imap token_url", 400), in.secret("imap")),
+	} {
+		put("/sources/"+name, `{"partner": "acme", "imap": {"host": %q, "ca": %q, "user": "north", "folder": %q,
+			"senders": {"acme.example": "acme"}, %s}}`, l.imap, l.ca, name, login)
+	}
+	in.known("IMAP login", base64.StdEncoding.EncodeToString([]byte("user=north\x01auth=Bearer "+in.marker("imap-token")+"\x01\x01")))
+	email := fmt.Sprintf(`"server": %q, "tls": "tls", "ca": %q, "user": "north", "from": "a@north.example"`, l.smtp, l.ca)
+	for i, d := range []struct{ kind, settings string }{
+		{"email", fmt.Sprintf(`%s, "to": "b@north.example", "password": %q`, email, in.password("erp-smtp"))},
+		{"email", fmt.Sprintf(`%s, "to": "c@north.example", "token": %q`, email, in.password("erp-smtp-token"))},
+		{"http", fmt.Sprintf(`"url": "%s/500", "lookup_url": "%[1]s/500/{id}", "auth": "basic", "user": "north", "password": %q`,
+			in.echo, in.password("erp-basic"))},
+		{"odoo", fmt.Sprintf(`"url": "%s/500", "database": "north", "api_key": %q`, in.echo, in.password("odoo"))},
+		{"tryton", fmt.Sprintf(`"url": "%s/500", "database": "north", "user": "north", "password": %q`, in.echo, in.password("tryton"))},
+	} {
+		path := fmt.Sprint("/erp/destinations/", d.kind, i)
+		put(path, `{"kind": %q, "partners": [%q], "settings": {%s}}`, d.kind, recipients[i], d.settings)
+		in.api("POST", path+"/test", "", "")
+	}
 	put("/erp/destinations/bearer", `{"kind": "http", "partners": ["acme"], "settings": {"url": %q, "auth": "bearer", "token": "stored:token"},
 		"secret_values": {"stored:token": %q}}`, in.url("erp", 500), in.marker("erp token"))
 	put("/erp/destinations/oauth", `{"kind": "http", "settings": {"url": %q, "lookup_url": "%s&id={id}", "auth": "oauth2", "token_url": %q,
@@ -246,17 +298,17 @@ func (in *installation) receive() {
 	} {
 		post("/in/acme", body, "Authorization", "Bearer "+token)
 	}
-	post("/in/acme?token="+in.marker("token in a query"), edifact("UNB of a stranger", "6", ""), "Authorization", "Bearer "+in.marker("wrong token"))
+	post("/in/acme?token="+in.marker("token in a query"), edifact("UNB of an unknown sender", "6", ""), "Authorization", "Bearer "+in.marker("wrong token"))
 	basic := in.known("wrong Basic credentials", base64.StdEncoding.EncodeToString([]byte("acme:"+in.marker("wrong password"))))
-	post("/in/acme", edifact("UNB of a stranger", "6", ""), "Authorization", "Basic "+basic)
+	post("/in/acme", edifact("UNB of an unknown sender", "6", ""), "Authorization", "Basic "+basic)
 	for i, mdnTo := range []string{in.url("MDN URL", 0), in.url("refused MDN URL", 500), "http://acme:" + in.marker("MDN password") + "@" + in.hangUp,
 		"http://" + in.hangUp + "/?sig=" + in.marker("unlisted MDN URL")} {
 		post("/as2?key="+in.marker("AS2 query"), edifact("UNB over AS2", fmt.Sprint("A", i), "", "RE-1001", fmt.Sprint("RE-20", i)),
 			"AS2-From", "ACME", "AS2-To", "NORTH", "AS2-Version", "1.2", "Message-ID", fmt.Sprintf("<%d@acme>", i),
 			"Disposition-Notification-To", "acme", "Receipt-Delivery-Option", mdnTo, "Authorization", "Basic "+basic)
 	}
-	post("/as2", edifact("UNB of a stranger", "6", ""), "AS2-From", "STRANGER", "AS2-To", "NORTH", "AS2-Version", "1.2", "Message-ID", "<1@stranger>",
-		"Authorization", "Basic "+basic, "Disposition-Notification-To", "acme", "Receipt-Delivery-Option", in.url("MDN URL of a stranger", 500))
+	post("/as2", edifact("UNB of an unknown sender", "6", ""), "AS2-From", "UNKNOWN", "AS2-To", "NORTH", "AS2-Version", "1.2", "Message-ID", "<1@unknown>",
+		"Authorization", "Basic "+basic, "Disposition-Notification-To", "acme", "Receipt-Delivery-Option", in.url("MDN URL of an unknown sender", 500))
 }
 
 // signIn adds a viewer, and returns their API token and a browser with their session.
@@ -377,7 +429,8 @@ func TestNoSecretIsEmittedOrShownToAViewer(t *testing.T) {
 	in.addPartners(" before a change")
 	recipients := in.addPartners("")
 	in.api("POST", "/partners/as4-0/our-keys", "", "")
-	in.addConnections()
+	in.importKey()
+	in.addConnections(recipients)
 	in.receive()
 	for _, id := range recipients {
 		in.api("POST", "/outbound/messages?partner="+id, "UNH+1+ORDERS:D:96A:UN'BGM+220+PO-"+id+"+9'DTM+137:20261127:102'UNS+S'UNT+5+1'", "",
@@ -388,9 +441,14 @@ func TestNoSecretIsEmittedOrShownToAViewer(t *testing.T) {
 	wait.Progress(t, "every server has had its secrets, and the failures are reported", func() (string, bool) {
 		missing := []string{}
 		for value, name := range in.markers {
-			isSent := strings.HasSuffix(name, " query") && !regexp.MustCompile(`before|stranger|^token|^AS2|^erp(-oauth| lookup| token_url)`).MatchString(name)
+			isSent := strings.HasSuffix(name, " query") && !regexp.MustCompile(`before|unknown|^token|^AS2|^erp(-oauth| lookup| token_url)`).MatchString(name)
 			if isSent && !strings.Contains(in.requests.String(), value) {
 				missing = append(missing, name)
+			}
+		}
+		for _, text := range in.expected {
+			if !strings.Contains(in.requests.String(), text) {
+				missing = append(missing, cmp.Or(in.markers[text], text))
 			}
 		}
 		for name, sink := range map[string]*testkit.LogBuffer{"events": &in.events, "emails": &in.emails} {

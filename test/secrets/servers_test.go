@@ -60,10 +60,10 @@ func serveTCP(t *testing.T, handle func(net.Conn)) string {
 // of the path is the status. It records the requests in seen.
 func echoServer(t *testing.T, seen *testkit.LogBuffer) string {
 	return serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body)
+		body, _ := io.ReadAll(r.Body)
 		_, password, _ := r.BasicAuth()
 		head, _ := httputil.DumpRequest(r, false)
-		fmt.Fprintf(seen, "%s %s\n", head, password)
+		fmt.Fprintf(seen, "%s %s %s\n", head, password, body)
 		var status int
 		_, _ = fmt.Sscanf(r.URL.Path, "/%d", &status)
 		if status == 0 {

@@ -222,7 +222,7 @@ var statesWithoutScenario = map[string]string{
 	"each of its values is a state":                              "subscription_event.state",
 	"they detect a restore, as database_oid does":                "outgoing.system_identifier outgoing.table_oid outgoing.row_xid",
 	"it has the scenario new subscription":                       "subscription.skipped",
-	"it follows a delivery, and package originals tests its row": "subscription_event.to_reverse",
+	"no document is missing; reversals_test.go has its scenario": "subscription_event.to_reverse",
 	"a lease expires by itself":                                  "subscription_stream.lease_id",
 	"they need a translator, which test/drill provides":          "ErrUncertain subscription_event.uncertain",
 }

@@ -1,0 +1,90 @@
+//go:build integration
+
+package compat_test
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/testkit"
+)
+
+// queueCounts returns how much the rows of the work queue count, by cause.
+func queueCounts(p *process) map[string]int {
+	p.t.Helper()
+	var queue api.Queue
+	c, err := client.New(client.Endpoint{DataDir: p.gateway.DataDir})
+	if err == nil {
+		_, err = c.Call(p.t.Context(), http.MethodGet, "/queue", url.Values{"causes": {"grouped"}, "partner": {partner}}, nil, &queue)
+	}
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	counts := map[string]int{}
+	for _, row := range queue.Items {
+		if counts[row.Cause]++; row.Problem != nil {
+			counts[row.Cause] += row.Problem.Count - 1
+		}
+	}
+	return counts
+}
+
+// Release 0.9 ended these rows after a week. They now stay, but those that had ended must not return.
+func TestUpgradeBringsNoOldFailuresBack(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, testkit.PreviousRelease)
+	reference := 1
+	send := func(p *process, change func(string) string) {
+		reference++
+		text := invoic(fmt.Sprint("RE-", reference), "20.00", fmt.Sprint(reference, ".00"))
+		p.send(partner, fmt.Sprint("key-", reference), change(inNewEnvelope(text, reference)))
+	}
+	replacing := func(old, new string) func(string) string {
+		return func(text string) string { return strings.Replace(text, old, new, 1) }
+	}
+	withWrongToken := *s.previous
+	withWrongToken.partnerToken = func(string) string { return "a-token-that-was-revoked-0123456789abcdefgh" }
+	rounds := 0
+	fail := func() {
+		send(s.previous, replacing("UNT+", "UNT+9"))
+		send(s.previous, replacing("W00", "UNKNOWN"))
+		send(s.previous, replacing("'\nUNH", "++++++1'\nUNH"))
+		send(&withWrongToken, replacing("", ""))
+		send(s.previous, replacing("", ""))
+		rounds++
+	}
+	for range 5 {
+		fail()
+	}
+	const refused = `select count(*) from refusal`
+	s.await(refused, rounds)
+	if _, err := s.pool.Exec(t.Context(), `
+		update delivery set received_at = received_at - interval '8 days';
+		update document set received_at = received_at - interval '8 days';
+		update refusal set first_at = first_at - interval '8 days', last_at = last_at - interval '8 days'`); err != nil {
+		t.Fatal(err)
+	}
+	fail()
+	s.await(refused, rounds)
+	s.await(`select count(*) from payment where status <> 'pending'`, rounds)
+	effects := effectsAt(s.previous, rounds)
+
+	current := s.upgrade()
+	s.await(`select count(*) from missing_cursor`, 1)
+	got := queueCounts(current)
+	maps.DeleteFunc(got, func(cause string, _ int) bool { return cause == "totals-unverified" })
+	if diff := cmp.Diff(map[string]int{"rejection": 2, "refusal": 1, "test_flagged": 1}, got); diff != "" {
+		t.Errorf("the queue after the upgrade (-want +got):\n%s", diff)
+	}
+	if diff := cmp.Diff(effects, effectsAt(current, rounds)); diff != "" {
+		t.Errorf("the stored documents (-before +after):\n%s", diff)
+	}
+}
