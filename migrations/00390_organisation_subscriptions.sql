@@ -1,5 +1,6 @@
 -- +goose Up
--- Release 0.9 would not deliver the events of a subscribed organisation's partners, and would purge them unread.
+-- Release 0.9 would not deliver the events of a subscribed organisation's partners, and would purge them unread. It would also
+-- ignore the new encodings and code meanings, and never deliver a withheld invoice.
 -- +goose StatementBegin
 create or replace function features_in_use() returns table (level integer, feature text, remedy text) language plpgsql stable as $$
 declare
@@ -40,7 +41,17 @@ begin
             array(select distinct a.partner_id from partner_identifier a join partner_identifier b using (qualifier, identifier)
                 where a.partner_id <> b.partner_id order by 1)),
         (2, 'the events of an organisation''s partners (subscriptions %s)', 'list the partners, and set include_partners: false',
-            array(select name from subscription where spec @> '{"include_partners": true}' order by 1))
+            array(select name from subscription where spec @> '{"include_partners": true}' order by 1)),
+        (2, 'an encoding that release 0.9 does not know (partners %s)', 'change reading.charset and reading.default_charset',
+            array(select partner_id from partner where exists (
+                select from unnest(array[spec #>> '{reading,charset}', spec #>> '{reading,default_charset}']) as name
+                where name !~ '^(|declared|none|DETECT|IBM850|ISO-8859-([1-9]|15)|US-ASCII|UTF-8|WINDOWS-125[012])$') order by 1)),
+        (2, 'a meaning for a type or function code (partners %s)', 'remove documents.roles.types and documents.roles.functions',
+            array(select partner_id from partner
+                where spec @? '$.documents.roles.types.*' or spec @? '$.documents.roles.functions.*' order by 1)),
+        (2, 'an invoice that is withheld from a translator (subscriptions %s)',
+            'release or reject each blocked invoice, and let the subscription catch up',
+            array(select distinct subscription from original_invoice where state = 'withheld' order by 1))
     ) as f (level, feature, remedy, names)
     where cardinality(f.names) > 0;
 end
