@@ -18,6 +18,8 @@ type Organisations interface {
 	IsGroup() bool
 	// Addressed returns the IDs of the organisations that own an address, which is given in equivalent forms.
 	Addressed(forms ...edi.Party) []string
+	// Counterparts returns p, and the partners of other organisations that are the same company.
+	Counterparts(p *partners.Partner) []*partners.Partner
 }
 
 // recipient is the addressee of an interchange. It is zero if the interchange names none, and unless there are several
@@ -132,26 +134,12 @@ func (g *Gateway) interchangeOwner(carrier *partners.Partner, ic *edi.Interchang
 	return candidates[0]
 }
 
-// withCounterparts returns p, and the partners of other organisations that have one of its addresses.
+// withCounterparts returns p, and the partners of other organisations that are the same company.
 func (g *Gateway) withCounterparts(p *partners.Partner) []*partners.Partner {
-	all := []*partners.Partner{p}
 	if !g.isGroup() {
-		return all
+		return []*partners.Partner{p}
 	}
-	for _, other := range PartnersAt(g.Senders, addressesOfPartner(p)...) {
-		if other.Organisation != p.Organisation {
-			all = append(all, other)
-		}
-	}
-	return all
-}
-
-func addressesOfPartner(p *partners.Partner) []edi.Party {
-	list := make([]edi.Party, len(p.Identifiers))
-	for i, id := range p.Identifiers {
-		list[i] = edi.Party{ID: id.ID, Qualifier: id.Qualifier}
-	}
-	return list
+	return g.Organisations.Counterparts(p)
 }
 
 // notAllowed returns the rejection of an interchange that carrier may not deliver. It names no organisation and no other
@@ -163,9 +151,10 @@ func (g *Gateway) notAllowed(carrier *partners.Partner, p *part) *Rejection {
 	senders := g.SendersOf(p.ic)
 	sender := address(p.ic.Sender)
 	if len(senders) == 0 && hasOptionalEnvelope(p.ic) {
-		senders, sender = g.withCounterparts(carrier), carrier.ID
+		senders = g.withCounterparts(carrier)
+		sender = carrier.ID
 		if len(carrier.Identifiers) > 0 {
-			sender = address(addressesOfPartner(carrier)[0])
+			sender = address(edi.Party{ID: carrier.Identifiers[0].ID, Qualifier: carrier.Identifiers[0].Qualifier})
 		}
 	}
 	dependsOnRecipient := len(senders) > 1 || len(senders) == 1 && p.to.excludes(senders[0].Organisation)

@@ -47,6 +47,7 @@ type view struct {
 	partners      map[string]*Partner
 	ordered       []*Partner                // by ID
 	bySender      map[Identifier][]*Partner // by identifier, and by its caseless form; ordered by ID
+	unaddressed   map[string][]*Partner     // the partners without identifiers, by name
 	byAS2         map[as2Pair]*Partner
 	byAS4         map[as4Pair]*Partner
 	tokens        map[[32]byte]Token
@@ -74,6 +75,7 @@ func (d *Directory) load(ctx context.Context) error {
 		counter:       c.counter,
 		partners:      map[string]*Partner{},
 		bySender:      map[Identifier][]*Partner{},
+		unaddressed:   map[string][]*Partner{},
 		byAS2:         map[as2Pair]*Partner{},
 		byAS4:         map[as4Pair]*Partner{},
 		tokens:        map[[32]byte]Token{},
@@ -88,6 +90,9 @@ func (d *Directory) load(ctx context.Context) error {
 		v.ordered = append(v.ordered, v.partners[id])
 		if old := d.Partner(id); old != nil && old.Policy.Guides.Equal(v.partners[id].Policy.Guides) {
 			v.partners[id].Policy.Guides = old.Policy.Guides // they may have been compiled
+		}
+		if name := v.partners[id].Name; len(p.spec.Identifiers) == 0 {
+			v.unaddressed[name] = append(v.unaddressed[name], v.partners[id])
 		}
 		for _, address := range p.spec.Identifiers {
 			v.bySender[address] = addForOrganisation(v.bySender[address], v.partners[id])

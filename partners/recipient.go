@@ -1,6 +1,7 @@
 package partners
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -49,6 +50,14 @@ func (s *OrganisationSpec) vatIDs() []string {
 	return slices.DeleteFunc(all, func(id string) bool { return id == "" })
 }
 
+// OrganisationIDs returns the IDs of all organisations, in order.
+func (d *Directory) OrganisationIDs() []string {
+	if v := d.current.Load(); v != nil {
+		return slices.Sorted(maps.Keys(v.specs))
+	}
+	return nil
+}
+
 // IsGroup reports whether there are several organisations.
 func (d *Directory) IsGroup() bool {
 	v := d.current.Load()
@@ -70,6 +79,23 @@ func (d *Directory) Addressed(forms ...edi.Party) []string {
 		}
 	}
 	return v.own.byID[bareID(forms[0].ID)]
+}
+
+// Counterparts returns p, and the partners of other organisations that are the same company: those that have one of its
+// addresses or, if p has none, its name and no address either.
+func (d *Directory) Counterparts(p *Partner) []*Partner {
+	all := []*Partner{p}
+	var others []*Partner
+	for _, id := range p.Identifiers {
+		others = append(others, d.BySender(edi.Party{ID: id.ID, Qualifier: id.Qualifier})...)
+	}
+	if v := d.current.Load(); v != nil && len(p.Identifiers) == 0 {
+		others = v.unaddressed[p.Name]
+	}
+	for _, other := range others {
+		all = addForOrganisation(all, other)
+	}
+	return all
 }
 
 // checkOwnAddresses refuses an address that an organisation gains while another has it, because the organisation would

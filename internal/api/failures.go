@@ -13,6 +13,9 @@ type Diagnosis struct {
 	From    string `json:"from,omitempty"`                  // The AS2-From or eb:From of the request
 	To      string `json:"to,omitempty"`                    // The AS2-To or eb:To of the request
 	Signer  string `json:"signer,omitempty"`                // The certificate that the signature names; it may be unverified
+
+	Organisation string `json:"organisation,omitempty"` // The recipient, if the message was rejected because it is for another organisation
+	Page         string `json:"console_path,omitempty"` // The page on which the remedy begins
 }
 
 // FailureKinds lists the kinds of failure in display order.

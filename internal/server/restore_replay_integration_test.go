@@ -174,9 +174,9 @@ func TestRestoreReplaysAMovedOrErasedPartnerOnlyAfterTheChange(t *testing.T) {
 	fromBolt := s.addBolt("")
 	backup := s.backup()
 	s.send(invoiceA)
+	fromBolt(trade{reference: 1, number: "L", pieces: 11})
 	s.configure("south")
 	s.send(invoiceB)
-	fromBolt(trade{reference: 1, number: "L", pieces: 11})
 	const erased = `{kind: Partner, id: bolt, organisation: north, state: paused}`
 	s.apply(erased)
 	s.archivePromptly()

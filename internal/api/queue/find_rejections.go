@@ -30,8 +30,9 @@ const stoppingRun = 3
 
 // The texts of the rejections for an unknown address.
 const (
-	titleOfSender    = "queue.row.sender"
-	titleOfRecipient = "queue.row.recipient"
+	titleOfSender            = "queue.row.sender"
+	titleOfRecipient         = "queue.row.recipient"
+	titleOfOtherOrganisation = "queue.row.other_organisation"
 )
 
 // recentRows returns the rows of the window that a filter selects, newest first. One partner cannot hide the others, and Keep
@@ -190,11 +191,17 @@ func (s *Search) itemOfRejection(r rejection) Item {
 		finding = r.Receipt.Findings[i]
 	}
 	// The words quote nothing but addresses, codes and tags, because users without the right to see payloads read them.
-	switch {
+	if r.Diagnosed.Cause == gateway.CauseSenderNotAllowed {
+		item.Rejected = nil // the key is that of the whole delivery
+	}
+	switch organisation := r.Diagnosed.Organisation; {
+	case organisation != "":
+		item.title = titleOfOtherOrganisation
+		item.words = cmp.Or(s.Directory.Organisation(organisation).Name, organisation)
+		item.Reason = addressIn(cmp.Or(finding.Message, r.Detail)) + " " // each sender has its own remedy
 	case r.Diagnosed.Cause == gateway.CauseSenderNotAllowed:
 		item.title = titleOfSender
 		item.words = addressIn(r.Detail)
-		item.Rejected = nil // the key is that of the whole delivery
 	case finding.Code == checks.RecipientUnknown:
 		item.title = titleOfRecipient
 		item.words = addressIn(finding.Message)
@@ -202,7 +209,7 @@ func (s *Search) itemOfRejection(r rejection) Item {
 		item.title = "queue.row.rejection"
 		item.words = faultWords(r.Receipt, finding)
 	}
-	item.Reason = item.title + " " + item.words
+	item.Reason += item.title + " " + item.words
 	item.Summary = locale.Count(item.title, 1, item.words)
 	return item
 }
@@ -293,7 +300,7 @@ func markUnknownAddresses(items []*Item, latest []*journal.Delivery) {
 		counts[item.Reason]++
 	}
 	for _, item := range items {
-		if item.title == titleOfSender || item.title == titleOfRecipient {
+		if item.title == titleOfSender || item.title == titleOfRecipient || item.title == titleOfOtherOrganisation {
 			item.Stops = counts[item.Reason] >= stoppingRun || !item.Failures[0].At.Before(accepted)
 		}
 	}

@@ -29,7 +29,7 @@ func findUnknownSenders(ctx context.Context, s *Search) error {
 	if err != nil {
 		return err
 	}
-	ourAS2Names, err := s.ourAS2Names(ctx, known)
+	ourAS2Names, err := s.ourAS2Names(ctx)
 	if err != nil {
 		return err
 	}
@@ -56,11 +56,11 @@ func findUnknownSenders(ctx context.Context, s *Search) error {
 
 // ourAS2Names returns the local AS2 names by organisation. It prefers the directory, so that a request from an
 // unknown sender does not load all settings.
-func (s *Search) ourAS2Names(ctx context.Context, known []*partners.Partner) (map[string][]string, error) {
+func (s *Search) ourAS2Names(ctx context.Context) (map[string][]string, error) {
 	names := map[string][]string{}
 	if s.Directory != nil {
-		for _, p := range known {
-			names[p.Organisation] = s.Directory.Organisation(p.Organisation).AS2.Names
+		for _, id := range s.Directory.OrganisationIDs() {
+			names[id] = s.Directory.Organisation(id).AS2.Names
 		}
 		return names, nil
 	}
@@ -78,12 +78,15 @@ func failureOfSender(u gateway.UnknownSender, known []*partners.Partner, ourAS2N
 	}
 	f := api.Failure{Kind: "unknown_sender", Transport: u.Transport, Remote: u.Remote, At: u.Last, Count: u.Count}
 	remedy := ""
+	addressed := ownerOfAS2Name(u, ourAS2Names)
 	if p, id, exact := resembling(u, known); p != nil {
 		f.Partner = p.ID
 		f.Page = api.Path("partners", p.ID)
 		switch {
 		case !exact:
 			d.Detail = locale.Say("failures.similar", p.ID, id)
+		case addressed != "" && addressed != p.Organisation:
+			return forOtherOrganisation(f, d, p, addressed, known)
 		case !p.Active:
 			d.Cause = "paused"
 		default:
@@ -92,6 +95,33 @@ func failureOfSender(u gateway.UnknownSender, known []*partners.Partner, ourAS2N
 	}
 	f.Diagnosis = status.DiagnosisOf(d)
 	f.Diagnosis.Remedy = cmp.Or(remedy, f.Diagnosis.Remedy)
+	return f
+}
+
+// ownerOfAS2Name returns the organisation that has the AS2-To of a request, or "".
+func ownerOfAS2Name(u gateway.UnknownSender, ourAS2Names map[string][]string) string {
+	for organisation, names := range ourAS2Names {
+		if u.Transport != "as4" && slices.Contains(names, u.To) {
+			return organisation
+		}
+	}
+	return ""
+}
+
+// forOtherOrganisation completes the failure of an AS2 request from partner p to an organisation that is not its own.
+func forOtherOrganisation(f api.Failure, d *journal.Diagnosis, p *partners.Partner, organisation string, known []*partners.Partner) api.Failure {
+	f.Diagnosis = status.DiagnosisOf(d)
+	f.Diagnosis.Organisation = organisation
+	f.Diagnosis.Summary = locale.Say("group.summary", organisation)
+	i := slices.IndexFunc(known, func(q *partners.Partner) bool {
+		return q.Organisation == organisation && slices.Contains(q.AS2.Names, d.From)
+	})
+	if i >= 0 {
+		f.Diagnosis.Remedy = locale.Say("group.remedy.resend", known[i].ID)
+		return f
+	}
+	f.Diagnosis.Remedy = locale.Say("group.remedy.add", organisation, p.ID, organisation) + " " + locale.Say("group.remedy.then_resend")
+	f.Diagnosis.Page = status.PageToAdd(p.ID, organisation)
 	return f
 }
 

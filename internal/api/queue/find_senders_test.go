@@ -33,3 +33,22 @@ func TestIsTypoOf(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAS2RequestForAnotherOrganisationLeadsThere(t *testing.T) {
+	t.Parallel()
+	mill := func(organisation string) *partners.Partner {
+		p := &partners.Partner{ID: "mill-" + organisation, Organisation: organisation, Active: true}
+		p.AS2.Names = []string{"MILL"}
+		return p
+	}
+	u := gateway.UnknownSender{TurnedAway: gateway.TurnedAway{Transport: "as2"}, From: "MILL", To: "BETA"}
+	names := map[string][]string{"alpha": {"ALPHA"}, "beta": {"BETA"}}
+	d := failureOfSender(u, []*partners.Partner{mill("alpha")}, names).Diagnosis
+	if d.Organisation != "beta" || d.Page != "/partners/_new?like=mill-alpha&organisation=beta" {
+		t.Errorf("before the supplier is added: %+v", d)
+	}
+	d = failureOfSender(u, []*partners.Partner{mill("alpha"), mill("beta")}, names).Diagnosis
+	if d.Remedy != locale.Say("group.remedy.resend", "mill-beta") {
+		t.Errorf("afterwards: %+v", d)
+	}
+}

@@ -128,7 +128,7 @@ func (s *Search) describeTurnedAway(ctx context.Context, item *Item, r *refusals
 		if err != nil {
 			return err
 		}
-		ourAS2Names, err := s.ourAS2Names(ctx, known)
+		ourAS2Names, err := s.ourAS2Names(ctx)
 		if err != nil {
 			return err
 		}

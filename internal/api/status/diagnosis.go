@@ -42,7 +42,7 @@ func (r Reader) Recorded(d *journal.Diagnosis) *api.Diagnosis {
 func (r Reader) diagnoseDelivery(d *journal.Delivery, receipt gateway.InterchangeReceipt) *api.Diagnosis {
 	if known := r.Recorded(d.Diagnosis); known != nil {
 		known.Signer = cmp.Or(known.Signer, d.Signer)
-		return known
+		return r.nameRecipient(known, d.Partner, d.Detail)
 	}
 	found := &journal.Diagnosis{Signer: d.Signer, Detail: d.Detail}
 	switch {
@@ -66,10 +66,11 @@ func (r Reader) diagnoseDelivery(d *journal.Delivery, receipt gateway.Interchang
 	if orZero(d.Diagnosis).Cause == gateway.CauseSenderNotAllowed || d.Status == http.StatusForbidden && d.Ack == nil {
 		found.Cause = gateway.CauseSenderNotAllowed
 	}
+	text := found.Detail
 	if !r.Who.SeesPayloads() {
 		found.Detail = ""
 	}
-	return DiagnosisOf(found)
+	return r.nameRecipient(DiagnosisOf(found), d.Partner, text)
 }
 
 // DiagnoseRefusal returns why a delivery failed verification.
