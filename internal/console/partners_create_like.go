@@ -44,7 +44,7 @@ func shownKeys(transport string) []string {
 	return append([]string{"name", "identifiers", "preset"}, partnersTransports[transport].keys...)
 }
 
-// fillLike fills in the form with a known supplier, and proposes another organisation.
+// fillLike fills in the form with a known supplier, and proposes the organisation in the query, or else any other.
 func (v *visit) fillLike(known *partnersView, organisations []api.Organisation) {
 	form := v.r.PostForm
 	for _, key := range shownKeys(known.transport()) {
@@ -55,7 +55,9 @@ func (v *visit) fillLike(known *partnersView, organisations []api.Organisation) 
 	form.Set("transport", known.transport())
 	form.Set("send.by", "none")
 	form.Set("organisation", "")
-	if i := slices.IndexFunc(organisations, func(o api.Organisation) bool { return o.ID != known.Organisation }); i >= 0 {
+	asked := v.r.URL.Query().Get("organisation")
+	fits := func(o api.Organisation) bool { return o.ID != known.Organisation && (asked == "" || o.ID == asked) }
+	if i := slices.IndexFunc(organisations, fits); i >= 0 {
 		form.Set("organisation", organisations[i].ID)
 	}
 }

@@ -104,7 +104,9 @@ func TestAnAccountFromAnotherPartnerIsConfirmedOnce(t *testing.T) {
 
 func TestWithoutPaymentChecksAnAccountFromAnotherPartnerHasAFinding(t *testing.T) {
 	r := newRig(t)
-	r.MustApply(`{kind: Organisation, id: south, payment_checks: off}
+	r.MustApply(`{kind: Organisation, id: north, identifiers: [{qualifier: ZZ, id: NORTH}]}
+---
+{kind: Organisation, id: south, payment_checks: off}
 ---
 {kind: Partner, id: carl, organisation: south, identifiers: [{qualifier: "14", id: "` + carlGLN + `"}]}
 ---
