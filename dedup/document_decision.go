@@ -35,9 +35,9 @@ type DocumentDecision struct {
 	StoredKey                         [32]byte // see GuardRef
 	DeliveryNotes                     []int64  // of a held despatch advice, as shipment keys
 
-	// The content digest and the stamp of a held message. They are not read back.
+	// The content digest and the stamp of a held message.
 	HeldContent []byte
-	HeldStamp   string
+	HeldStamp   string // also set for a correction that is absorbed
 }
 
 const documentDecisionColumns = `message_index, rule, action, held_by, original_partner, original_id, original_number,
@@ -89,9 +89,12 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 		}
 		if d.HeldContent == nil {
 			heldContent.Null()
-			heldStamp.Null()
 		} else {
 			heldContent.Bytes(d.HeldContent)
+		}
+		if d.HeldContent == nil && d.HeldStamp == "" {
+			heldStamp.Null()
+		} else {
 			heldStamp.Text(d.HeldStamp)
 		}
 	}
@@ -172,4 +175,16 @@ func scanDocumentDecision(row pgx.CollectableRow) (DocumentDecision, error) {
 		d.Original = &original
 	}
 	return d, err
+}
+
+// QueueRepeatStamps queues a lookup of the stamps of the corrections that a document has absorbed.
+func QueueRepeatStamps(b *pgx.Batch, partner string, document uuid.UUID, found func(stamps []string)) {
+	b.Queue(`
+		select held_stamp from document_decision
+		where original_id = $2 and partner_id || '' = $1 and action = 'absorb' and held_stamp is not null limit 100`, partner, document,
+	).Query(func(rows pgx.Rows) error {
+		stamps, err := pgx.CollectRows(rows, pgx.RowTo[string])
+		found(stamps)
+		return err
+	})
 }

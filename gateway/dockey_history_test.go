@@ -319,3 +319,28 @@ func TestReportedCorrectionsTakeEffectOrAreHeld(t *testing.T) {
 		})
 	}
 }
+
+// The supplier corrects 10 pieces to 9, and then to 8. Its translator then sends the first correction again, in a new envelope.
+func TestEarlierEnvelopeOfARepeatedCorrectionIsNotIgnored(t *testing.T) {
+	t.Parallel()
+	pieces := map[int]int{1: 10, 2: 9, 3: 8, 4: 9} // by control reference
+	for _, arrivals := range [][]int{{2, 3, 4}, {2, 4, 3}, {3, 2, 4}, {3, 4, 2}, {4, 2, 3}, {4, 3, 2}} {
+		t.Run(fmt.Sprint(arrivals), func(t *testing.T) {
+			t.Parallel()
+			r := newSalesRig(t)
+			for _, ref := range append([]int{1}, arrivals...) {
+				s := sale{function: "5", lines: fmt.Sprintf("9520001000010:EN=%d", pieces[ref])}
+				if ref == 1 {
+					s.function = "9"
+				}
+				r.keyOutcome("acme", fmt.Sprintf("UNB+UNOC:3+%s+9520002000019:14+261129:1%d00+%[2]d'%sUNZ+1+%[2]d'", hubA, ref, s.message(1)))
+			}
+			if live := r.liveDocuments(); live != "1001=96" && r.alertCount() != 1 {
+				t.Fatalf("%s is live, with %d drifts", live, r.alertCount())
+			}
+			if r.decide(gateway.KeepOriginal); r.live("1001") != 1 {
+				t.Errorf("%q is live", r.liveDocuments())
+			}
+		})
+	}
+}

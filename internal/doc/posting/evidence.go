@@ -23,7 +23,7 @@ type Evidence struct {
 	// its series has other content or is unknown.
 	Interrupted bool
 
-	// The remaining fields are not needed if ExactRepeat reports true.
+	// The remaining fields are not needed if ExactRepeat reports true, apart from the Candidates in Known for a correction.
 
 	Separate   *lineage.Lineage // takes the place of Own if that lists only different documents
 	Candidates []Candidate      // oldest first
@@ -32,6 +32,9 @@ type Evidence struct {
 	PostKnown  bool             // the partner has known_document: note for the message's class
 
 	HeldCopies []HeldCopy // whatever became of them
+
+	// RepeatStamps has the stamps of the absorbed repeats of each candidate for which PrecedesCorrection reports true.
+	RepeatStamps []string
 
 	// ResentBatches has the keys of the earlier interchanges that had a document for every message of this one, if it has
 	// several and one of them has changed.

@@ -194,8 +194,24 @@ func (s *situation) mayPrecede(c HeldCopy, sent string) bool {
 // liesBetweenVersions reports whether the message is older than the last version, and was sent after an earlier one. A
 // control reference below those of all versions suggests a counter that was reset.
 func (s *situation) liesBetweenVersions() bool {
-	return s.orderInLineage().older() && slices.ContainsFunc(s.Candidates, func(c Candidate) bool {
+	followsRepeat := slices.ContainsFunc(s.RepeatStamps, func(stamp string) bool { return s.envelopeOrder(stamp).saysNewer() })
+	return s.orderInLineage().older() && !followsRepeat && slices.ContainsFunc(s.Candidates, func(c Candidate) bool {
 		return c.Lineage == s.lineage && s.orderWith(&c).counter > 0
+	})
+}
+
+// PrecedesCorrection reports whether the message was sent before c, which is a correction with other content from its partner.
+func (m *Message) PrecedesCorrection(c Candidate) bool {
+	return c.Partner == m.Partner && c.Facts.Corrects() && c.Facts.Content != m.Facts.Content && c.Facts.Format == m.Facts.Format &&
+		c.Lineage != nil && m.sentBefore(c.Stamp)
+}
+
+// showsEarlierEnvelope reports whether the message shows that the correction in force was first sent before another version. The
+// envelope in which it took effect may then have been that of a repeat.
+func (s *situation) showsEarlierEnvelope() bool {
+	return s.revises() && s.absorbedOnArrival() && s.contentInForce() && slices.ContainsFunc(s.Candidates, func(c Candidate) bool {
+		otherOutcome := !c.inForce() && !(s.cancels() && c.Facts.Revision == s.Facts.Revision)
+		return c.Lineage == s.lineage && otherOutcome && s.PrecedesCorrection(c)
 	})
 }
 

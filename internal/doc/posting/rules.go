@@ -83,6 +83,17 @@ const plainRule = "nothing-matches"
 // arrivalRules decide a message that no operator has reviewed.
 var arrivalRules = []Rule{
 	{
+		Name: "repeat-precedes-version", Action: Hold,
+		When: "It has the content of the correction in force, but was sent before another correction, which may therefore be the " +
+			"last version.",
+		applies: (*situation).showsEarlierEnvelope,
+		detail: func(s *situation, d *Decision) {
+			d.Original = s.revision(s.lineage.Documents[s.sameContent()])
+			s.hold(d, suspicionUnordered, identity.Reason{Code: "unclear-order", Text: "The version in force was first sent before " +
+				"the version that it replaced, so it may have been a repeat. Ask the partner which version is the last, and to send it again."})
+		},
+	},
+	{
 		Name: "repeat-of-live", Action: Absorb,
 		When:    "A document with the same content is in force.",
 		applies: func(s *situation) bool { return s.absorbedOnArrival() && s.contentInForce() },

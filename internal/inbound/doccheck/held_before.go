@@ -1,11 +1,15 @@
 package doccheck
 
 import (
+	"context"
+
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/platform/pgtx"
 )
 
 // heldLookup finds the copies of messages that were held before, on their own or in a drifted interchange.
@@ -60,4 +64,19 @@ func (l *heldLookup) queue(b *pgx.Batch) {
 		})
 		return err
 	})
+}
+
+// repeatStamps returns the stamps under which the versions in force were sent again, if a correction seems to precede them.
+func repeatStamps(ctx context.Context, tx *pgtx.Tx, x *message, e *posting.Evidence) (stamps []string, err error) {
+	asked := false
+	for _, c := range e.Candidates {
+		if x.revises() && e.PrecedesCorrection(c) {
+			asked = true
+			dedup.QueueRepeatStamps(tx.Batch, c.Partner, c.ID, func(found []string) { stamps = append(stamps, found...) })
+		}
+	}
+	if asked {
+		err = wrap("look up the repeats of a correction", tx.Flush(ctx))
+	}
+	return stamps, err
 }

@@ -140,6 +140,11 @@ func (m *matcher) evidence(ctx context.Context, tx *pgtx.Tx, x *message) (*posti
 		}
 	}
 	if e.ExactRepeat() {
+		for _, c := range m.candidatesOf(x) {
+			if c.Lineage == e.Known && x.revises() {
+				e.Candidates = append(e.Candidates, posting.Candidate{Document: &c.Document})
+			}
+		}
 		return e, nil
 	}
 	list, err := m.compareAll(ctx, tx, x)
@@ -159,6 +164,9 @@ func (m *matcher) evidence(ctx context.Context, tx *pgtx.Tx, x *message) (*posti
 		if e.Counting, err = m.counting(ctx, tx, x); err != nil {
 			return nil, err
 		}
+	}
+	if e.RepeatStamps, err = repeatStamps(ctx, tx, x, e); err != nil {
+		return nil, err
 	}
 	e.Facts = x.facts // the comparison may have loaded the whole document
 	e.HeldCopies = m.heldCopies[x.ref]

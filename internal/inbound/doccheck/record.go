@@ -30,6 +30,9 @@ func (m *matcher) record(ctx context.Context, tx *pgtx.Tx, x *message, d *postin
 	if total := model.DueOf(p); total.Valid() {
 		row.Amount = total.String()
 	}
+	if d.Action == posting.Absorb && x.revises() {
+		row.HeldStamp = x.stamp() // see repeatStamps
+	}
 	if d.Action == posting.Hold {
 		received, err := x.post.digests() // before adoptContent, as heldLookup has them
 		if err != nil {
