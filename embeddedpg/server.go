@@ -14,7 +14,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -180,14 +179,13 @@ func HasCluster(dir string) bool {
 	return false
 }
 
-// Running reports whether the server in dir accepts connections on its socket.
-func Running(dir string) bool {
+// SocketFile returns the path of the Unix socket on which the server in dir listens while it runs.
+func SocketFile(dir string) (string, error) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
-		return false
+		return "", err
 	}
-	conn, err := net.Dial("unix", filepath.Join(socketPath(abs), ".s.PGSQL."+port))
-	return err == nil && conn.Close() == nil
+	return filepath.Join(socketPath(abs), ".s.PGSQL."+port), nil
 }
 
 // find gives the installation that fits the cluster.

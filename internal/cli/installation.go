@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"io/fs"
+	"net"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -112,6 +113,16 @@ func (a *app) findDatabase(c *server.DatabaseConfig) error {
 	return err
 }
 
+// embeddedServerRuns reports whether the embedded PostgreSQL in dir accepts connections on its socket.
+func embeddedServerRuns(dir string) bool {
+	socket, err := embeddedpg.SocketFile(dir)
+	if err != nil {
+		return false
+	}
+	conn, err := net.Dial("unix", socket)
+	return err == nil && conn.Close() == nil
+}
+
 // findUnrecordedDatabase is findDatabase for a data directory that is new, or that only releases before 0.10 have used.
 // Their commands may have created an embedded database that the gateway does not use.
 func (a *app) findUnrecordedDatabase(c *server.DatabaseConfig) (err error) {
@@ -119,7 +130,7 @@ func (a *app) findUnrecordedDatabase(c *server.DatabaseConfig) (err error) {
 	embedded := server.EmbeddedDir(dir)
 	_, running := server.RunningGateway(a.ctx, dir)
 	loaded := exists(a.root + databaseURLCredential.loaded)
-	if running && !loaded && embeddedpg.Running(embedded) {
+	if running && !loaded && embeddedServerRuns(embedded) {
 		return nil
 	}
 	if c.DatabaseURL, err = a.readCredential(databaseURLCredential); err != nil {
