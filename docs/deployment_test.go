@@ -80,7 +80,8 @@ func upgradeBackUpAndRestore(t *testing.T, archive string) {
 	h.choosePassword(h.follow(deploy, "\nedigw access users link"))
 
 	t.Log("Open port 443 while the gateway runs")
-	h.follow(readPage(t, "docs/operations/tls.md"), "-keyout tls.key")
+	h.run("openssl req -x509 -newkey rsa:2048 -nodes -days 365 -subj /CN=gateway -addext subjectAltName=IP:127.0.0.1 " +
+		"-keyout tls.key -out tls.pem")
 	h.follow(deploy, "deploy/systemd/edigw.socket")
 	p.client, p.ingress = tlsClient(t, h.run("cat tls.pem")), "https://"+h.Address(443)
 	p.deliverNew(2)
