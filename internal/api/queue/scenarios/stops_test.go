@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -100,8 +101,13 @@ func (r *rig) deferJob(n int, age string) {
 		values ('acme', '%d', sha256(''), now() - interval '%s', now() - interval '%[2]s')`, n, age)
 }
 
+// overdueEvent adds an old event, and waits for the transactions of parallel tests that began before it. Such a transaction
+// would seem to have stalled the feed for as long as the event's age, and a stall explains the waiting events.
 func (r *rig) overdueEvent() {
 	r.exec(`update outbox set created_at = now() - interval '2 minutes' where event_id = '%s'`, r.event("acme"))
+	wait.Until(r.T, "the event is in the feed", func() bool {
+		return r.One(`select (max(xid) < pg_snapshot_xmin(pg_current_snapshot()))::text from outbox`) == "true"
+	})
 }
 
 func TestDeferredJobsAreAStopOnlyIfNobodyWorksOnThem(t *testing.T) {
