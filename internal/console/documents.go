@@ -56,7 +56,7 @@ func (v *visit) documentDownload() error {
 	}
 	format := cmp.Or(v.field("format"), "json")
 	var invoice api.Invoice
-	if (format == "csv" || format == "ubl") && d.Class == documents.ClassInvoice && v.checksPayments() {
+	if format != "original" && format != "erp" && d.Class == documents.ClassInvoice && v.checksPayments() {
 		if invoice, err = get[api.Invoice](v, at("invoices", id)); err != nil {
 			return err
 		}
@@ -68,7 +68,8 @@ func (v *visit) documentDownload() error {
 		return v.download(at("documents", id, "ubl"))
 	case "json":
 		return send("application/json", "json", func(out *docread.Output) error {
-			return reader.JSON(v.ctx(), out, partner, id, docread.All, docread.Style{Indent: "  "})
+			style := docread.Style{Indent: "  ", InvoiceStatus: apiserver.StoppedStatus(invoice.Status)}
+			return reader.JSON(v.ctx(), out, partner, id, docread.All, style)
 		})
 	case "csv":
 		return send("text/csv; charset=utf-8", "csv", func(out *docread.Output) error {

@@ -101,3 +101,13 @@ func TestAPrintedInvoiceHasNamesInsteadOfCodes(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryDownloadOfABlockedInvoiceSaysSo(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	download := r.receiveNewAccount() + "/download?format="
+	d := deskAt(r)
+	for format, want := range map[string]string{"json": `"invoice_status": "blocked"`, "csv": ",blocked\r\n", "ubl": "BLOCKED:"} {
+		d.shown(download+format, nil, want)
+	}
+}

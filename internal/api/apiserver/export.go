@@ -260,7 +260,7 @@ func (e *export) writeBatch(w exportWriter, format exportFormat, flow *outflow, 
 				return err
 			}
 			e.count++
-			style := docread.Style{InvoiceStatus: stoppedStatus(e.statuses[ids[i]])}
+			style := docread.Style{InvoiceStatus: StoppedStatus(e.statuses[ids[i]])}
 			return r.JSON(e.ctx(), e.output, partner, ids[i], docread.All, style)
 		}
 	}
@@ -316,7 +316,7 @@ func newJSONLines(e *export) *jsonLines {
 func (w *jsonLines) write(d *documents.Stored) error {
 	w.e.count++
 	d.State = d.PublishedState()
-	d.InvoiceStatus = stoppedStatus(w.e.statuses[d.ID])
+	d.InvoiceStatus = StoppedStatus(w.e.statuses[d.ID])
 	return w.json.Encode(d)
 }
 

@@ -52,8 +52,8 @@ func WriteUBL(w io.Writer, d *documents.Stored, status string) ([]ubl.Remark, er
 	return ubl.WriteWith(w, convention.Localised(&d.Document), ubl.Additions{Warning: ublWarning(d, status)})
 }
 
-// stoppedStatus returns the status of an invoice if it forbids payment, and otherwise "".
-func stoppedStatus(status string) string {
+// StoppedStatus returns the status of an invoice if it forbids payment, and otherwise "".
+func StoppedStatus(status string) string {
 	if status == invoices.Blocked || status == invoices.Rejected {
 		return status
 	}
