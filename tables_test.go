@@ -41,7 +41,7 @@ var readers = map[string][]string{
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
 	"internal/api/queue":             {"delivery", "document", "habit", "job", "node", "partner", "subscription", "subscription_stream", "subscription_event", "outbox"}, // for only those rows that have a problem
-	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner"},                                                             // for the files and versions that a restore leaves uncertain
+	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner", "node"},                                                     // for the files and versions that a restore leaves uncertain
 	"internal/inbound/doccheck":      {"document", "document_decision", "drift_copy", "drift_alert"},                                                                     // for the evidence about a message
 	"internal/inbound/later":         {"document", "document_decision", "inbox", "variant"},                                                                              // for the messages that followed a drift
 	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                                                                               // for the drifts that a posting concerns

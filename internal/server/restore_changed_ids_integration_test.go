@@ -54,6 +54,12 @@ func TestRestoreQueuesTheNewDocumentIDsIfStatusesAreReadApart(t *testing.T) {
 
 	s.call("GET", "/events?type=payment.*&after="+listed.Next, "", "")
 	s.expectFailures("lost_messages acme", "new_document_ids")
+
+	s.ageRestore()
+	s.upgradedAgo("50 days")
+	s.expectFailures("lost_messages acme", "new_document_ids")
+	s.upgradedAgo("1 day") // release 0.9 had ended the item
+	s.expectFailures("lost_messages acme")
 }
 
 func TestTheManualsReaderKeepsALostDocumentWhoseNumberIsReused(t *testing.T) {

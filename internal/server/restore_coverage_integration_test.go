@@ -119,6 +119,44 @@ func TestNewDataDirectoryIsQueuedUntilItIsDismissed(t *testing.T) {
 	}
 }
 
+// upgradedAgo sets how long the database has been used by a release that keeps its queue items.
+func (s *site) upgradedAgo(interval string) {
+	s.t.Helper()
+	_, err := pgtest.Pool(s.t, s.url).Exec(s.t.Context(), `
+		insert into missing_cursor (started_at, updated_at) values (now() - $1::text::interval, now())
+		on conflict (only_row) do update set started_at = excluded.started_at`, interval)
+	s.check(err)
+}
+
+func TestNewDataDirectoryStaysQueuedUnlessItExpiredBeforeTheUpgrade(t *testing.T) {
+	s := newSite(t, 1)
+	s.loseDataDir(0)
+	s.start(s.url)
+	s.stop()
+	pool := pgtest.Pool(t, s.url)
+	_, err := pool.Exec(t.Context(), `
+		update node set marked_at = case when marked_at < (select max(marked_at) from node) then marked_at - interval '2400 hours' else now() end,
+			node_id = (lpad(to_hex(('x' || left(replace(node_id::text, '-', ''), 12))::bit(48)::bigint - 8640000000), 12, '0')
+				|| right(replace(node_id::text, '-', ''), 20))::uuid`) // 100 days ago
+	s.check(err)
+	for upgraded, want := range map[string]int{"200 days": 1, "80 days": 1, "60 days": 0} {
+		s.upgradedAgo(upgraded)
+		if items := s.restoreItems(0); len(items) != want {
+			t.Errorf("%s after the upgrade, the queue has %+v, want %d items", upgraded, items, want)
+		}
+	}
+
+	// A restore's own item has covered the period.
+	s.upgradedAgo("200 days")
+	_, err = pool.Exec(t.Context(), `
+		insert into recovery_gap (restored_at, since, until)
+		select at, at - interval '1 day', at from (select now() - interval '2400 hours' as at) as restore`)
+	s.check(err)
+	if items := s.restoreItems(0); len(items) != 1 || items[0].Request == "" {
+		t.Errorf("the queue has %+v, want only the resend request", items)
+	}
+}
+
 func TestRestoreWithoutItsDataDirectoryAsksForTheUnarchivedMessages(t *testing.T) {
 	const advice = "not yet archived"
 	s := newSite(t, 1)

@@ -80,6 +80,55 @@ func TestRestoreQueuesADocumentWhoseHistoryReturnsInAnotherOrder(t *testing.T) {
 	}
 }
 
+// ageRestore moves the last restore 60 days into the past.
+func (s *site) ageRestore() {
+	for _, table := range []string{"outbound_restore", "recovery_message", "recovery_delivery", "recovery_gap"} {
+		s.exec(`update ` + table + ` set restored_at = restored_at - interval '60 days'`)
+	}
+}
+
+func TestRestoreQueuesALateVersionWhileItsLossIsOpen(t *testing.T) {
+	t.Parallel()
+	original := trade{reference: 1, number: "DOC-1", pieces: 11}
+	cancellation := trade{reference: 2, number: "DOC-1", pieces: 11, function: "1"}
+	for name, c := range map[string]struct {
+		withoutLog, dismissed, resent bool
+		upgraded                      string
+		items                         int
+	}{
+		"a message is missing":               {upgraded: "70 days", items: 1},
+		"the last message returns":           {upgraded: "70 days", resent: true, items: 1},
+		"no receipt log":                     {upgraded: "70 days", withoutLog: true, items: 1},
+		"the loss is dismissed":              {upgraded: "70 days", withoutLog: true, dismissed: true},
+		"the check ended before the upgrade": {upgraded: "1 day"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 1)
+			backup := s.backup()
+			s.deliver("acme", "", original.text())
+			if c.resent {
+				s.deliver("acme", "", cancellation.text())
+			}
+			if c.withoutLog {
+				s.loseDataDir(0)
+			}
+			s.restore(backup)
+			s.ageRestore()
+			s.upgradedAgo(c.upgraded)
+			if c.dismissed {
+				s.post("/queue/dismiss", `{"item_ids": ["`+s.expectFailures("lost_messages")[0].ID+`"]}`)
+			}
+			s.deliver("acme", "", cancellation.text())
+			if c.resent {
+				s.deliver("acme", "", original.text())
+			}
+			if items := s.uncertainVersions(); len(items) != c.items {
+				t.Errorf("got %+v, want %d items", items, c.items)
+			}
+		})
+	}
+}
+
 func TestRestoreQueuesUnnumberedDocumentsOnceIfTheyOvertakeAResend(t *testing.T) {
 	s := newSite(t, 1)
 	s.patch(`{"types": ["INVOIC", "INVRPT"]}`)

@@ -24,6 +24,10 @@ func (k *Keeper) ChangedIDs(ctx context.Context) (changes []backend.IDChange, er
 	if err != nil {
 		return nil, err
 	}
+	earliest, err := k.earliestListed(ctx)
+	if err != nil {
+		return nil, err
+	}
 	if changes, err = pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.IDChange], `
 		with marks as not materialized (select * from recovery_delivery where partner_id = any(array(select partner_id from partner)))
 		select cause, max(restored_at) from (
@@ -31,9 +35,9 @@ func (k *Keeper) ChangedIDs(ctx context.Context) (changes []backend.IDChange, er
 			union all
 			select $3, restored_at from (
 				select restored_at from marks where recipient = $4 union all select restored_at from recovery_gap) as losses
-			where $5 and restored_at > now() - $6::interval) as changes
+			where $5 and restored_at > $6) as changes
 		group by cause order by cause`,
-		api.CauseNewEventIDs, lostUnstable, api.CauseNewDocumentIDs, lostMessage, statusesApart, resendPeriod); err != nil {
+		api.CauseNewEventIDs, lostUnstable, api.CauseNewDocumentIDs, lostMessage, statusesApart, earliest); err != nil {
 		return nil, fmt.Errorf("look for documents that return under new IDs: %w", err)
 	}
 	return changes, nil

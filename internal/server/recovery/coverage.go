@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/outbox"
 )
@@ -21,7 +21,7 @@ const askAllPartners = "ask all partners to resend the messages of that period; 
 // Coverage says for which time the data directories can show that no message is missing.
 type Coverage struct {
 	Checked   time.Time // the latest checkpoint of any gateway; zero if none has run
-	Uncovered string    // describes the periods of the last 30 days that no receipt log covers; empty if there is none
+	Uncovered string    // describes the unlogged periods of recent restores and of new data directories, or is empty
 	// Item is the ID of the queue item about new data directories, or "". Once it is dismissed, Uncovered omits its period.
 	Item string
 }
@@ -46,15 +46,18 @@ func (k *Keeper) Coverage(ctx context.Context) (c Coverage, err error) {
 		}
 		sentences = append(sentences, restore.cannotTell(), remedy)
 	}
-	if g := k.gapAfter(restore, gateways); g != nil {
+	g, err := k.gapAfter(ctx, restore, gateways)
+	if err != nil {
+		return c, err
+	}
+	if g != nil {
 		item := g.unwitnessed().ItemID()
-		audit := accounts.Store{Pool: k.Pool}
-		dismissals, err := audit.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: item, Limit: 1})
+		dismissed, err := k.isDismissed(ctx, g.unwitnessed())
 		if err != nil {
 			return c, err
 		}
 		c.Item = item
-		if len(dismissals) == 0 {
+		if !dismissed {
 			sentences = append(sentences, g.cannotTell(), "A new data directory replaced all earlier ones. If the database was restored "+
 				"in that period, restart a gateway with --hold-outgoing, and run `edigw database recovery show`",
 				"Otherwise run `edigw queue dismiss "+item+"`, a minute or more after that period")
@@ -71,15 +74,40 @@ func (k *Keeper) gatewaysAndRestoreGap(ctx context.Context) ([]node.Other, *gap,
 		return nil, nil, err
 	}
 	g, err := k.gapOfRestores(ctx, all, k.Now().Add(-resendPeriod))
-	return all.Others, g, err
+	if err != nil {
+		return nil, nil, err
+	}
+	gateways, err := k.allGateways(ctx)
+	return gateways, g, err
+}
+
+// allGateways returns the gateways with the latest checkpoint first. Unlike a report, it has those that stopped long ago, because
+// a gap begins at their last checkpoint.
+func (k *Keeper) allGateways(ctx context.Context) ([]node.Other, error) {
+	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[node.Other],
+		`select node_id, marked_at from node order by marked_at desc`)
+	if err != nil {
+		return nil, fmt.Errorf("list the gateways: %w", err)
+	}
+	return list, nil
 }
 
 // gapAfter returns the gap that new data directories have left after that of the restores. Both may be nil.
-func (k *Keeper) gapAfter(restore *gap, gateways []node.Other) *gap {
-	if restore == nil {
-		return gapOfNewGateways(gateways, k.Now().Add(-resendPeriod))
+func (k *Keeper) gapAfter(ctx context.Context, restore *gap, gateways []node.Other) (*gap, error) {
+	if restore != nil {
+		// A new directory logs a heartbeat before it registers.
+		return gapOfNewGateways(gateways, restore.until.Add(restoreMargin)), nil
 	}
-	return gapOfNewGateways(gateways, restore.until.Add(restoreMargin)) // a new directory logs a heartbeat before it registers
+	earliest, err := k.earliestListed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// The gap of an older restore has had an item of its own.
+	if err := k.Pool.QueryRow(ctx, `select greatest($1, max(until) + $2::interval) from recovery_gap`,
+		earliest, restoreMargin).Scan(&earliest); err != nil {
+		return nil, fmt.Errorf("read the end of the periods that no receipt log covers: %w", err)
+	}
+	return gapOfNewGateways(gateways, earliest), nil
 }
 
 func (g *gap) unwitnessed() backend.Loss {

@@ -24,6 +24,7 @@ const (
 	lostMessage      = "#lost"      // content is the logged delivery ID, followed by the interchange's digest
 	lostTest         = "#lost test" // the partner has lost a message of its testing stage
 	lostUnstable     = "#unstable"  // release 0.6 or earlier published a lost message; content is the time of the restore
+	lateReturn       = "#late"      // a lost message has returned after resendPeriod; restored_at is the time of its return
 	uncertainVersion = "#version"   // message_id is a document ID; see followVersions
 )
 

@@ -6,10 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/receiptlog"
@@ -19,6 +21,19 @@ import (
 
 // Losses implements backend.Restores. It needs only Pool and Now.
 func (k *Keeper) Losses(ctx context.Context) ([]backend.Loss, error) {
+	list, err := k.lossesOfRestores(ctx)
+	if err != nil {
+		return nil, err
+	}
+	g, err := k.settledReplacement(ctx)
+	if g != nil {
+		list = append(list, g.unwitnessed())
+	}
+	return list, err
+}
+
+// lossesOfRestores returns a loss for each partner with missing messages, and one without a partner for an unlogged period.
+func (k *Keeper) lossesOfRestores(ctx context.Context) ([]backend.Loss, error) {
 	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.Loss], `
 		select partner_id, max(restored_at), coalesce(min(acknowledged_at), 'epoch'), false from recovery_message group by 1
 		union all
@@ -28,30 +43,39 @@ func (k *Keeper) Losses(ctx context.Context) ([]backend.Loss, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list the partners with missing messages: %w", err)
 	}
-	g, err := k.settledReplacement(ctx)
-	if g != nil {
-		list = append(list, g.unwitnessed())
-	}
-	return list, err
+	return list, nil
+}
+
+// earliestListed returns the time before which a restore or a new data directory gets no further item. Release 0.9 ended
+// such items after resendPeriod, and those that it had ended by the upgrade do not return.
+func (k *Keeper) earliestListed(ctx context.Context) (time.Time, error) {
+	cursor, err := missing.Store{Pool: k.Pool}.Cursor(ctx)
+	return cursor.Started.Add(-resendPeriod), err
+}
+
+func (k *Keeper) isDismissed(ctx context.Context, l backend.Loss) (bool, error) {
+	audit := accounts.Store{Pool: k.Pool}
+	dismissals, err := audit.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: l.ItemID(), Limit: 1})
+	return len(dismissals) > 0, err
 }
 
 // settledReplacement returns the gap that new data directories have left, or nil. It ignores those of the last minute,
 // because a gateway that joins a cluster looks like a replacement until another one writes its next checkpoint.
 func (k *Keeper) settledReplacement(ctx context.Context) (*gap, error) {
 	now := k.Now()
-	all, err := observer(k.Recovery, uuid.Nil).Report(ctx, &now) // an empty period, so it lists no losses
+	all, err := k.allGateways(ctx)
 	if err != nil {
 		return nil, err
 	}
 	isRecent := func(o node.Other) bool { return now.Sub(registeredAt(o.Node)) < time.Minute }
-	if gapOfNewGateways(slices.DeleteFunc(all.Others, isRecent), now.Add(-resendPeriod)) == nil {
+	if gapOfNewGateways(slices.DeleteFunc(all, isRecent), time.Time{}) == nil {
 		return nil, nil // the usual case needs no further query
 	}
 	gateways, restore, err := k.gatewaysAndRestoreGap(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return k.gapAfter(restore, slices.DeleteFunc(gateways, isRecent)), nil
+	return k.gapAfter(ctx, restore, slices.DeleteFunc(gateways, isRecent))
 }
 
 // RequestFor implements backend.Restores.
@@ -67,15 +91,15 @@ func (k *Keeper) RequestFor(ctx context.Context, partner string) (string, error)
 	if err != nil {
 		return "", fmt.Errorf("list the missing messages of partner %s: %w", partner, err)
 	}
-	_, missing, err := k.split(ctx, list)
-	if err != nil || len(missing) == 0 {
+	_, absent, err := k.split(ctx, list)
+	if err != nil || len(absent) == 0 {
 		return "", err
 	}
-	if missing[0].At.IsZero() { // release 0.6 handled the restore, so only the report knows the period
+	if absent[0].At.IsZero() { // release 0.6 handled the restore, so only the report knows the period
 		return "", nil
 	}
-	p := node.Partner{Partner: partner, Missing: len(missing), First: missing[0].At, Last: missing[len(missing)-1].At}
-	for _, m := range missing[:min(len(missing), batchSize)] {
+	p := node.Partner{Partner: partner, Missing: len(absent), First: absent[0].At, Last: absent[len(absent)-1].At}
+	for _, m := range absent[:min(len(absent), batchSize)] {
 		p.Messages = append(p.Messages, node.Message{At: m.At, MessageID: m.ID, Interchanges: []receiptlog.Interchange{{MessageID: m.ID}}})
 	}
 	var lostTests bool

@@ -224,14 +224,17 @@ func (k *Keeper) EndWait(ctx context.Context, partner string, audit func(tx pgx.
 	})
 }
 
-// followRestore acts only after a recent restore. It follows Ready, so every gateway has replayed its log, or the gap has
+// followRestore acts only after a restore. It follows Ready, so every gateway has replayed its log, or the gap has
 // been recorded.
 func (k *Keeper) followRestore(ctx context.Context) (more bool, err error) {
 	restored, err := outbound.LastRestore(ctx, k.Pool)
-	if err != nil || k.Now().Sub(restored) > resendPeriod || k.resuming.Load() > 0 {
+	if err != nil || restored.IsZero() || k.resuming.Load() > 0 {
 		return false, err
 	}
-	noted := k.noteRecovered(ctx, restored)
+	var noted error
+	if k.Now().Sub(restored) <= resendPeriod {
+		noted = k.noteRecovered(ctx, restored)
+	}
 	more, err = k.followVersions(ctx, restored)
 	return more, errors.Join(noted, err)
 }
@@ -294,9 +297,14 @@ func (k *Keeper) crossOff(ctx context.Context, partner string, list []message) e
 		err = tx.QueryRow(ctx, `
 			with resent as (
 				delete from recovery_message
-				where partner_id = $1 and (message_id, payload_sha256) in (select unnest($2::text[]), unnest($3::bytea[])) returning 1)
+				where partner_id = $1 and (message_id, payload_sha256) in (select unnest($2::text[]), unnest($3::bytea[]))
+				returning restored_at),
+			late as (
+				insert into recovery_delivery (partner_id, recipient, message_id, content, restored_at)
+				select $1, $4, '', current_date::text, now() from resent where restored_at < now() - $5::interval limit 1
+				on conflict do nothing)
 			select count(*) > 0 and count(*) = (select count(*) from resent) from recovery_message where partner_id = $1`,
-			partner, ids, digests).Scan(&complete)
+			partner, ids, digests, lateReturn, resendPeriod).Scan(&complete)
 		return complete, err
 	})
 }

@@ -29,11 +29,57 @@ type versionCheck struct {
 	cursor   outbox.Place
 }
 
+// resenders are the partners whose lost messages may still return, or have just returned.
+type resenders struct {
+	all      bool
+	partners []string
+}
+
+func (r resenders) has(partner string) bool { return r.all || slices.Contains(r.partners, partner) }
+
+// resendersAfter returns all partners for resendPeriod after a restore, and then those whose loss is still in the work queue.
+// A late return counts for another resendPeriod, because it may close the loss before its documents have been checked.
+func (k *Keeper) resendersAfter(ctx context.Context, restored time.Time) (r resenders, err error) {
+	if k.Now().Sub(restored) <= resendPeriod {
+		return resenders{all: true}, nil
+	}
+	if earliest, err := k.earliestListed(ctx); err != nil || restored.Before(earliest) {
+		return r, err
+	}
+	losses, err := k.lossesOfRestores(ctx) // first, because a return replaces a loss with its mark
+	if err != nil {
+		return r, err
+	}
+	if r.partners, err = pgrows.All(ctx, k.Pool, pgx.RowTo[string], `
+		select partner_id from recovery_delivery
+		where partner_id = any(array(select partner_id from partner)) and recipient = $1 and restored_at > now() - $2::interval`,
+		lateReturn, resendPeriod); err != nil {
+		return r, fmt.Errorf("list the partners that have resent late: %w", err)
+	}
+	for _, l := range losses {
+		dismissed, err := k.isDismissed(ctx, l)
+		switch {
+		case err != nil:
+			return r, err
+		case dismissed:
+		case l.Partner == "":
+			r.all = true
+		default:
+			r.partners = append(r.partners, l.Partner)
+		}
+	}
+	return r, nil
+}
+
 // followVersions checks the next documents that have been posted since a restore.
 func (k *Keeper) followVersions(ctx context.Context, restored time.Time) (more bool, err error) {
 	c := &k.versions
 	c.Lock()
 	defer c.Unlock()
+	resending, err := k.resendersAfter(ctx, restored)
+	if err != nil || !resending.all && len(resending.partners) == 0 {
+		return false, err
+	}
 	var unlogged bool
 	if err := k.Pool.QueryRow(ctx, `select exists (select from recovery_gap where restored_at > $1)`,
 		restored.Add(-resendPeriod)).Scan(&unlogged); err != nil {
@@ -54,7 +100,8 @@ func (k *Keeper) followVersions(ctx context.Context, restored time.Time) (more b
 	if err != nil {
 		return false, err
 	}
-	versions, err := k.versionsIn(ctx, page.Events, restored)
+	events := slices.DeleteFunc(page.Events, func(e *outbox.Record) bool { return !resending.has(e.Partner) })
+	versions, err := k.versionsIn(ctx, events, restored)
 	if err != nil {
 		return false, err
 	}
