@@ -1,6 +1,7 @@
 package embeddedpg
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"io/fs"
@@ -26,6 +27,17 @@ func copySecrets(from, to string) error {
 		return nil
 	}
 	return copySecret(MasterKeyFile(from), MasterKeyFile(to))
+}
+
+// SameOrigin reports whether two backups are known to be of the same database. It compares their passwords, because a
+// password is generated with its cluster and, unlike the system identifier, survives a major upgrade.
+func SameOrigin(a, b string) bool {
+	first, err := readSecret(passwordFile(a))
+	if err != nil {
+		return false
+	}
+	second, err := readSecret(passwordFile(b))
+	return err == nil && bytes.Equal(first, second)
 }
 
 func copySecret(from, to string) error {

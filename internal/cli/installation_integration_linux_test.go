@@ -76,6 +76,11 @@ func TestRootAdministersTheServicesEmbeddedDatabase(t *testing.T) {
 	g := m.serve()
 	m.seesDatabase(true)
 	m.expect(m.run("keys", "list"), exitOK, "")
+	record := m.data + "/database.json" // release 0.9 writes none
+	m.check(os.Rename(record, record+".aside"))
+	m.expect(m.run("keys", "list"), exitOK, "")
+	m.check(os.Rename(record+".aside", record))
+	m.expect(m.run("database", "backup", "--keep", "1", backups), exitOK, "verified")
 	m.expect(m.run("access", "users", "add", "before", "--role", "viewer"), exitOK, "")
 	m.expect(m.run("database", "backup", "--keep", "1", backups), exitOK, "verified")
 	m.expect(m.run("access", "users", "add", "after", "--role", "viewer"), exitOK, "")
@@ -87,6 +92,10 @@ func TestRootAdministersTheServicesEmbeddedDatabase(t *testing.T) {
 	}
 	m.expect(m.run("database", "restore", backups+"/latest"), exitOK, "Restored")
 	m.expectOwner(m.data, backups)
+	m.expect(m.run("database", "backup", "--keep", "1", backups), exitOK, "verified")
+	if kept, _ := filepath.Glob(backups + "/*Z"); len(kept) != 1 {
+		t.Errorf("the restored database did not continue the series: %v", kept)
+	}
 
 	m.serve()
 	if r := m.run("access", "users", "list"); !strings.Contains(r.out, "before") || strings.Contains(r.out, "after") {

@@ -67,18 +67,15 @@ func addToSeries(dir string, keep int, user owner.User, now time.Time, create fu
 	if err := create(draft); err != nil {
 		return "", errors.Join(err, os.RemoveAll(draft))
 	}
-	older, err := listSeries(dir)
+	name := unusedName(dir, now)
+	older, err := listSeries(dir, draft, name)
 	if err != nil {
 		return "", err
 	}
-	for slices.Contains(older, now.UTC().Format(nameLayout)) {
-		now = now.Add(time.Second)
-	}
-	name := now.UTC().Format(nameLayout)
 	if err := os.Rename(draft, filepath.Join(dir, name)); err != nil {
 		return "", err
 	}
-	if err := linkLatest(dir, name, user); err != nil {
+	if err := linkLatest(dir, name); err != nil {
 		return "", err
 	}
 	for _, old := range older[:max(0, len(older)-(keep-1))] {
@@ -102,7 +99,7 @@ func lockSeries(dir string, user owner.User) (*os.File, error) {
 		if err := durable.MkdirAll(dir, 0o700); err != nil {
 			return nil, err
 		}
-		if err := user.Give(dir); err != nil {
+		if err := user.GiveAll(dir); err != nil {
 			return nil, err
 		}
 	}
@@ -117,27 +114,49 @@ func lockSeries(dir string, user owner.User) (*os.File, error) {
 	return f, nil
 }
 
-// listSeries returns the names of the backups in dir, oldest first.
-func listSeries(dir string) (names []string, err error) {
+// unusedName returns the name for a backup that began at the given time.
+func unusedName(dir string, began time.Time) string {
+	for ; ; began = began.Add(time.Second) {
+		name := began.UTC().Format(nameLayout)
+		if _, err := os.Lstat(filepath.Join(dir, name)); err != nil {
+			return name
+		}
+	}
+}
+
+// listSeries returns the names of the backups in dir that the one in draft, which is to be called name, can replace. The
+// first is the first to delete. Backups of another database are not listed: if a gateway has lost its data directory and
+// has started with an empty one, they are all that is left.
+func listSeries(dir, draft, name string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		if _, err := time.Parse(nameLayout, e.Name()); err != nil || !e.IsDir() {
 			continue
 		}
-		if _, err := os.Stat(filepath.Join(dir, e.Name(), metadataFile)); err == nil {
+		path := filepath.Join(dir, e.Name())
+		if _, err := os.Stat(filepath.Join(path, metadataFile)); err == nil && embeddedpg.SameOrigin(draft, path) {
 			names = append(names, e.Name())
 		}
 	}
-	return names, err
+	// Backups from before the clock was set back go first. Otherwise they would stay, and each new one would be deleted next.
+	future, _ := slices.BinarySearch(names, name)
+	return slices.Concat(names[future:], names[:future]), err
 }
 
 // linkLatest points the link latest at a backup, and syncs dir. A file system without links has no such link.
-func linkLatest(dir, name string, user owner.User) error {
+func linkLatest(dir, name string) error {
+	link := filepath.Join(dir, latest)
+	// Tools such as scp copy a link as a directory, which would pass for the newest backup and cannot be replaced by a link.
+	if info, err := os.Lstat(link); err == nil && info.Mode().Type() != fs.ModeSymlink {
+		if err := os.Rename(link, link+".before-"+name); err != nil {
+			return err
+		}
+	}
 	draft := filepath.Join(dir, unfinished)
 	err := os.Symlink(name, draft)
 	switch {
 	case err == nil:
-		err = errors.Join(user.Give(draft), os.Rename(draft, filepath.Join(dir, latest)))
+		err = os.Rename(draft, link)
 	case errors.Is(err, errors.ErrUnsupported), errors.Is(err, syscall.EPERM):
 		err = nil
 	}

@@ -13,8 +13,22 @@ import (
 	"github.com/edigw/edigw/internal/platform/owner"
 )
 
-func writeBackup(dir string) error {
-	return errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, metadataFile), nil, 0o600))
+func writeBackup(dir string) error { return writeBackupOf("the gateway's", dir) }
+
+func writeBackupOf(password, dir string) error {
+	return errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, metadataFile), nil, 0o600),
+		os.WriteFile(filepath.Join(dir, "password"), []byte(password), 0o600))
+}
+
+// contents returns the names in dir, and the target of the link latest.
+func contents(dir string) (list, link string) {
+	entries, _ := os.ReadDir(dir)
+	var names []string
+	for _, e := range entries {
+		names = append(names, e.Name())
+	}
+	link, _ = os.Readlink(filepath.Join(dir, latest))
+	return strings.Join(names, " "), link
 }
 
 func TestSeriesKeepsTheNewestBackups(t *testing.T) {
@@ -36,20 +50,44 @@ func TestSeriesKeepsTheNewestBackups(t *testing.T) {
 		{"third", 8, writeBackup, "2027-01-06T020000Z 2027-01-08T020000Z", "2027-01-08T020000Z"},
 		{"the same second", 8, writeBackup, "2027-01-08T020000Z 2027-01-08T020001Z", "2027-01-08T020001Z"},
 		{"a clock that went back", 1, writeBackup, "2027-01-01T020000Z 2027-01-08T020001Z", "2027-01-01T020000Z"},
+		{"the night after", 2, writeBackup, "2027-01-01T020000Z 2027-01-02T020000Z", "2027-01-02T020000Z"},
 	} {
 		_, err := addToSeries(dir, 2, owner.Current(), time.Date(2027, 1, step.day, 2, 0, 0, 0, time.UTC), step.create)
 		if (err != nil) != (step.day == 7) {
 			t.Fatalf("%s: %v", step.name, err)
 		}
-		entries, _ := os.ReadDir(dir)
-		var names []string
-		for _, e := range entries {
-			names = append(names, e.Name())
-		}
-		link, _ := os.Readlink(filepath.Join(dir, latest))
-		if got := strings.Join(names, " "); got != "2020-01-01T000000Z "+step.want+" by-hand latest" || link != step.latest {
+		if got, link := contents(dir); got != "2020-01-01T000000Z "+step.want+" by-hand latest" || link != step.latest {
 			t.Errorf("%s: got %s, with latest at %s", step.name, got, link)
 		}
+	}
+}
+
+func TestSeriesKeepsTheBackupsOfAnotherDatabase(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := writeBackupOf("the lost database's", dir+"/2027-01-04T020000Z"); err != nil {
+		t.Fatal(err)
+	}
+	for _, day := range []int{4, 5, 6} {
+		if _, err := addToSeries(dir, 1, owner.Current(), time.Date(2027, 1, day, 2, 0, 0, 0, time.UTC), writeBackup); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, _ := contents(dir); got != "2027-01-04T020000Z 2027-01-06T020000Z latest" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestSeriesContinuesAfterItsLinkWasCopiedAsADirectory(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := errors.Join(writeBackup(dir+"/2027-01-04T020000Z"), writeBackup(dir+"/"+latest)); err != nil {
+		t.Fatal(err)
+	}
+	_, err := addToSeries(dir, 1, owner.Current(), time.Date(2027, 1, 5, 2, 0, 0, 0, time.UTC), writeBackup)
+	got, link := contents(dir)
+	if err != nil || got != "2027-01-05T020000Z latest latest.before-2027-01-05T020000Z" || link != "2027-01-05T020000Z" {
+		t.Errorf("got %s, with latest at %q: %v", got, link, err)
 	}
 }
 
