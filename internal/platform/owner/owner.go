@@ -2,6 +2,7 @@
 package owner
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"os/user"
@@ -48,22 +49,38 @@ func (u User) Give(path string) error {
 	return os.Lchown(path, u.UID, u.GID)
 }
 
-// GiveAll is like [User.Give] for a directory and its contents. A directory comes after its contents, so that u cannot
-// replace a part of a path that is still needed.
-func (u User) GiveAll(dir string) error {
+// GiveAll is like [User.Give] for a directory and its contents. It follows no symbolic link, not even one that u puts in
+// the directory's place meanwhile. Where the file system refuses, as NFS with root_squash does, the owners stay.
+func (u User) GiveAll(dir string) (err error) {
 	if !u.ServedByRoot() {
 		return nil
 	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, root.Close()) }()
+	opened, err := root.Stat(".")
+	if err != nil {
+		return err
+	}
+	if named, err := os.Lstat(filepath.Clean(dir)); err != nil || !os.SameFile(opened, named) {
+		return err
+	}
 	var paths []string
-	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+	err = fs.WalkDir(root.FS(), ".", func(path string, _ fs.DirEntry, err error) error {
 		paths = append(paths, path)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	for _, path := range slices.Backward(paths) {
-		if err := u.Give(path); err != nil {
+	for _, path := range slices.Backward(paths) { // u gets a directory only after its contents
+		err := root.Lchown(path, u.UID, u.GID)
+		if errors.Is(err, syscall.EPERM) || errors.Is(err, errors.ErrUnsupported) {
+			return nil
+		}
+		if err != nil {
 			return err
 		}
 	}
