@@ -21,6 +21,14 @@ type gateway struct {
 	http       *http.Client
 }
 
+// newClient returns a client that uses only HTTP/1.1, because net/http keeps an HTTP/2 connection after a timeout, even if
+// the connection is dead.
+func newClient() *http.Client {
+	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, Protocols: new(http.Protocols)}
+	transport.Protocols.SetHTTP1(true)
+	return &http.Client{Transport: transport, Timeout: time.Minute}
+}
+
 // get reads the JSON at path into v.
 func (g *gateway) get(ctx context.Context, path string, v any) error {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimRight(g.url, "/")+"/api/v1"+path, nil)
@@ -30,6 +38,7 @@ func (g *gateway) get(ctx context.Context, path string, v any) error {
 	r.Header.Set("Authorization", "Bearer "+g.token)
 	resp, err := g.http.Do(r)
 	if err != nil {
+		g.http.CloseIdleConnections() // they may have died too
 		return err
 	}
 	text, err := io.ReadAll(io.LimitReader(resp.Body, 64<<20))

@@ -55,7 +55,7 @@ func run(ctx context.Context, env func(string) string) error {
 	if err := prepare(ctx, pool); err != nil {
 		return err
 	}
-	gateway := &gateway{url: env("EDIGW_API"), token: env("EDIGW_TOKEN"), http: &http.Client{Timeout: time.Minute}}
+	gateway := &gateway{url: env("EDIGW_API"), token: env("EDIGW_TOKEN"), http: newClient()}
 	c := &consumer{pool: pool, document: gateway.document}
 	if env("LISTEN") == "" {
 		slog.Info("polling the feed", "at", gateway.url)
