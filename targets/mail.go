@@ -288,8 +288,8 @@ func (m *Mail) authenticate(c *smtp.Client, host string) error {
 		}
 		return secrecy.Login(c.Auth(smtp.PlainAuth("", m.Spec.User, password, host, false)), password)
 	}
-	return fmt.Errorf("%w: the server offers %.200q; PLAIN and LOGIN need mail.secret, and XOAUTH2 needs mail.token",
-		errNoMechanism, offered)
+	return fmt.Errorf("%w: the server offers %.200q; PLAIN and LOGIN need mail.secret, "+
+		"and XOAUTH2 needs mail.client_secret or mail.token", errNoMechanism, offered)
 }
 
 var errNoMechanism = errors.New("no usable authentication mechanism")
