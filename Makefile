@@ -454,7 +454,7 @@ chromium kafka phive postgresql-15 postgresql-next rabbitmq xmlsec:
 checker:
 	@test/install spin
 long-tools:
-	@test/install spin schemathesis tryton odoo netns
+	@test/install spin schemathesis tryton odoo netns strace
 rules:
 	@test/install prometheus helm
 

@@ -23,7 +23,7 @@ var (
 func TestPasswordAndBackupAreOnDisk(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("strace"); err != nil {
-		t.Fatalf("%v; run: apt-get install strace", err)
+		t.Fatalf("%v; run: test/install strace", err)
 	}
 	m := newMachine(t)
 	p := site.Program{Binary: testkit.Binary(t), DataDir: m.data}
