@@ -23,8 +23,8 @@ const deployPage = "docs/operations/deploy.md"
 // builds the machine's disk and the previous release's archive, and runs it.
 func TestDeployment(t *testing.T) {
 	archive := buildArchive(t)
-	t.Run("container", func(t *testing.T) { installContainer(t, archive) })
 	t.Run("external", func(t *testing.T) { installWithSystemDatabase(t, archive) })
+	t.Run("container", func(t *testing.T) { installContainer(t, archive) })
 	t.Run("upgrade", func(t *testing.T) { upgradeBackUpAndRestore(t, archive) })
 }
 
