@@ -80,10 +80,9 @@ func upgradeBackUpAndRestore(t *testing.T, archive string) {
 	h.choosePassword(h.follow(deploy, "\nedigw access users link"))
 
 	t.Log("Open port 443 while the gateway runs")
-	h.run("openssl req -x509 -newkey rsa:2048 -nodes -days 365 -subj /CN=gateway -addext subjectAltName=IP:127.0.0.1 " +
-		"-keyout tls.key -out tls.pem")
+	outside := createCertificate(h)
 	h.follow(deploy, "deploy/systemd/edigw.socket")
-	p.client, p.ingress = tlsClient(t, h.run("cat tls.pem")), "https://"+h.Address(443)
+	p.client, p.ingress = outside, "https://"+h.Address(443)
 	p.deliverNew(2)
 
 	t.Log("Take a scheduled backup during a boot")
@@ -132,11 +131,14 @@ func upgradeBackUpAndRestore(t *testing.T, archive string) {
 	checkDatabaseCommands(h)
 }
 
-func tlsClient(t *testing.T, certificate string) *http.Client {
-	t.Helper()
+// createCertificate writes tls.pem and tls.key, and returns a client that trusts them.
+func createCertificate(h *host) *http.Client {
+	h.t.Helper()
+	certificate := h.run("openssl req -x509 -newkey rsa:2048 -nodes -days 365 -subj /CN=gateway " +
+		"-addext subjectAltName=IP:127.0.0.1 -keyout tls.key -out tls.pem; cat tls.pem")
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM([]byte(certificate)) {
-		t.Fatalf("not a certificate:\n%s", certificate)
+		h.t.Fatalf("not a certificate:\n%s", certificate)
 	}
 	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}
 	return &http.Client{Transport: transport, Timeout: wait.Stall}
@@ -243,13 +245,13 @@ func installWithSystemDatabase(t *testing.T, archive string) {
 
 func installContainer(t *testing.T, archive string) {
 	deploy := readPage(t, deployPage)
-	h := newHost(t, 8080)
+	h := newHost(t, 8443)
 	h.prefix = "podman exec edigw "
 	h.unpack(archive)
+	outside := createCertificate(h)
 	h.follow(deploy, "podman build")
 	h.choosePassword(h.follow(deploy, "podman exec edigw edigw access users link"))
-	outside := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: wait.Stall}
-	p := h.addPartner(outside, "http://"+h.Address(8080))
+	p := h.addPartner(outside, "https://"+h.Address(8443))
 	p.deliverNew(3)
 
 	t.Log("Take a scheduled backup after a boot")
