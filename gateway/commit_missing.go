@@ -96,6 +96,9 @@ func (p *part) nameDocument(i int) missing.Document {
 	} else if i < len(p.listed) {
 		d.Number = p.listed[i]
 	}
+	if i < len(p.natures) {
+		d.Nature = p.natures[i]
+	}
 	return d
 }
 

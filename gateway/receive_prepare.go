@@ -260,9 +260,12 @@ func (p *part) keep(j messageResult, doc *documents.Document, id doccheck.Identi
 	p.results = append(p.results, j)
 	if len(p.results) <= maxListed {
 		n := ""
+		var nature msgtype.Nature
 		if doc != nil {
 			n = doc.Number
+			nature = msgtype.NatureOf(doc.TypeCode, doc.Function)
 		}
+		p.natures = append(p.natures[:len(p.listed)], nature)
 		p.listed = append(p.listed, n)
 	}
 	if p.retained {

@@ -104,6 +104,7 @@ type part struct {
 	units              []namedUnit           // SSCCs to check against other despatch advices
 	tooMany            bool                  // too many messages are rejected to keep their findings
 	listed             []string              // document numbers of the first messages
+	natures            []msgtype.Nature      // parallel to listed
 	arrival            Arrival
 	number             string // control reference of the functional acknowledgement
 	advice             string // control reference of the application advice, once leased

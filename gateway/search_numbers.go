@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -70,7 +71,7 @@ func (g *Gateway) IndexNumbersOf(ctx context.Context, d *journal.Delivery) (err 
 		return fmt.Errorf("read the payload of delivery %s: %w", d.ID, err)
 	}
 	var b pgx.Batch // one transaction for each row, so that this cannot deadlock with a purge
-	journal.QueueSetNumbers(&b, d, found.documents, found.orders)
+	journal.QueueSetNumbers(&b, d, found.documents, found.orders, found.natures)
 	if err := g.Pool.SendBatch(ctx, &b).Close(); err != nil {
 		return fmt.Errorf("store the document numbers of delivery %s: %w", d.ID, err)
 	}
@@ -101,6 +102,8 @@ func (g *Gateway) numbersOf(ctx context.Context, d *journal.Delivery) (all found
 	if k := keys[asked.Ref]; k != nil {
 		v = k.Find(asked.SHA256)
 	}
+	isRejection := d.Outcome == "rejected" || d.Outcome == "partly"
+	described := false
 	// If describing fails, the search of the text is the fallback, and reports any failure of the database.
 	if p, err := g.describeForSearch(ctx, asked, v); err == nil && p != nil && p.Complete {
 		err := p.Each(ctx, g.Pool, func(m *held.Message) error {
@@ -110,13 +113,23 @@ func (g *Gateway) numbersOf(ctx context.Context, d *journal.Delivery) (all found
 			}
 			return nil
 		})
-		return all, err
+		if err != nil || !isRejection {
+			return all, err
+		}
+		described = true
 	}
 	text, err := g.payloadStart(ctx, d, v)
 	if err != nil {
 		return all, err
 	}
-	return g.numbersIn(d, text), nil
+	inText := g.numbersIn(d, text)
+	if !described {
+		all = inText
+	}
+	if all.natures = nil; isRejection { // a description has no codes for a message that could not be mapped
+		all.natures = inText.natures
+	}
+	return all, nil
 }
 
 // describeForSearch is like DescribePayload, but returns only a stored description for a large payload. v may be nil.
@@ -144,7 +157,26 @@ func (g *Gateway) payloadStart(ctx context.Context, d *journal.Delivery, v *dedu
 }
 
 // foundNumbers collects the numbers of a payload without validating it.
-type foundNumbers struct{ documents, orders []string }
+type foundNumbers struct {
+	documents, orders []string
+	natures           map[string][]msgtype.Nature // by document number
+}
+
+func (n *foundNumbers) addDocument(number string, nature msgtype.Nature) {
+	n.documents = append(n.documents, number)
+	n.addNature(number, nature)
+}
+
+func (n *foundNumbers) addNature(number string, nature msgtype.Nature) {
+	if n.natures == nil {
+		n.natures = map[string][]msgtype.Nature{}
+	}
+	const maxLength = 140 // of a number that the journal stores
+	if number = strings.TrimSpace(number); len(number) <= maxLength && len(n.natures) <= journal.MaxNumbers &&
+		!slices.Contains(n.natures[number], nature) {
+		n.natures[number] = append(n.natures[number], nature)
+	}
+}
 
 // numbersIn returns the numbers of the interchange in text that has the digest of d. If there is none, d describes the
 // whole payload, and the result covers all interchanges.
@@ -175,7 +207,13 @@ func (g *Gateway) numbersIn(d *journal.Delivery, text []byte) (all foundNumbers)
 			start := firstSegments(text[ic.Offset:ic.Offset+ic.Length], ic.Delimiters.Terminator, maxIndexedSegments)
 			found.add(edi.NewBody(start, 0, 1, ic.Delimiters, decode))
 		}
-		all = foundNumbers{append(all.documents, found.documents...), append(all.orders, found.orders...)}
+		all.documents = append(all.documents, found.documents...)
+		all.orders = append(all.orders, found.orders...)
+		for number, natures := range found.natures {
+			for _, nature := range natures {
+				all.addNature(number, nature)
+			}
+		}
 		if own {
 			return errFoundInterchange
 		}
@@ -201,7 +239,9 @@ var errFoundInterchange = errors.New("found the interchange")
 
 func (n *foundNumbers) add(b *edi.Body) {
 	if x := b.XML; x != nil {
-		n.documents = append(n.documents, x.Number())
+		typeCode := cmp.Or(x.Root.Child("InvoiceTypeCode").Text(), x.Root.Child("CreditNoteTypeCode").Text(),
+			x.Root.Child("ExchangedDocument", "TypeCode").Text())
+		n.addDocument(x.Number(), msgtype.NatureOf(typeCode, ""))
 		if t := msgtype.OfRoot(x.Root.Name()); t != nil {
 			n.orders = append(n.orders, msgtype.Find(x.Root, t.XML.Order).Text())
 		}
@@ -213,7 +253,7 @@ func (n *foundNumbers) add(b *edi.Body) {
 		case number.Order:
 			n.orders = append(n.orders, number.Text)
 		default:
-			n.documents = append(n.documents, number.Text)
+			n.addDocument(number.Text, number.Nature)
 		}
 	}
 }

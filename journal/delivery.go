@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/header"
 )
 
@@ -48,6 +49,9 @@ type Delivery struct {
 
 	Diagnosis       *Diagnosis `json:"-"` // nil unless verification or processing failed
 	DocumentNumbers []string   `json:"-"` // if some documents were not posted; see also QueueSetNumbers
+
+	// Natures has those of the documents of a rejected interchange, by number, if QueueSetNumbers has stored them.
+	Natures map[string][]msgtype.Nature `json:"-"`
 }
 
 // QueueDeliveries inserts journal rows in one statement. Text fields are sanitised and truncated.

@@ -2,6 +2,7 @@ package journal
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
@@ -53,10 +55,15 @@ func (r Reader) withoutNumbers(ctx context.Context, condition string, limit int,
 }
 
 // QueueSetNumbers stores the document and order numbers in the payload of d, so that Filter.Number finds d.
-func QueueSetNumbers(b *pgx.Batch, d *Delivery, documents, orders []string) {
+func QueueSetNumbers(b *pgx.Batch, d *Delivery, documents, orders []string, natures map[string][]msgtype.Nature) {
+	var text []byte
+	if len(natures) > 0 {
+		text, _ = json.Marshal(natures) // plain values cannot fail
+	}
 	b.Queue(`
-		update delivery set document_numbers = $4, order_numbers = $5
-		where partner_id = $1 and delivery_id = $2 and seq = $3`, d.Partner, d.ID, d.Seq, joinNumbers(documents), joinNumbers(orders))
+		update delivery set document_numbers = $4, order_numbers = $5, document_natures = nullif($6, '')
+		where partner_id = $1 and delivery_id = $2 and seq = $3`, d.Partner, d.ID, d.Seq,
+		joinNumbers(documents), joinNumbers(orders), string(text))
 }
 
 func joinNumbers(numbers []string) string {

@@ -20,7 +20,7 @@ type Reader struct {
 
 const deliveryColumns = `partner_id, delivery_id, seq, received_at, transport, transport_id, message_id, payload_sha256,
 	verdict, outcome, rule, status, bytes, took_us, payload_id, payload_month, ack_id, ack_month, alert_id, remote, filename, detail, signer,
-	diagnosis, document_numbers, delivered_by, as4, charset, unsent_receipt`
+	diagnosis, document_numbers, delivered_by, as4, charset, unsent_receipt, document_natures::json`
 
 // Refused returns the delivery with the given ID if it failed verification, and nil otherwise.
 func (r Reader) Refused(ctx context.Context, partner string, id uuid.UUID) (*Delivery, error) {
@@ -48,7 +48,8 @@ func scanDelivery(row pgx.CollectableRow) (*Delivery, error) {
 	var charset, unsentReceipt pgtype.Text
 	err := row.Scan(&d.Partner, &d.ID, &d.Seq, &d.Received, &d.Transport, &transportID, &messageID, &d.SHA256,
 		&d.Verdict, &d.Outcome, &d.Rule, &d.Status, &d.Bytes, &d.Took, &d.Payload, &d.PayloadIn, &d.Ack, &d.AckIn,
-		&d.Alert, &d.Remote, &d.Filename, &d.Detail, &signer, &d.Diagnosis, &numbers, &deliveredBy, &d.AS4, &charset, &unsentReceipt)
+		&d.Alert, &d.Remote, &d.Filename, &d.Detail, &signer, &d.Diagnosis, &numbers, &deliveredBy, &d.AS4, &charset, &unsentReceipt,
+		&d.Natures)
 	d.Charset = charset.String
 	d.UnsentReceipt = unsentReceipt.String
 	if numbers != nil && *numbers != "" {

@@ -301,7 +301,7 @@ func (d *doors) rows(t *testing.T) map[string]string {
 		}
 		// Another job adds the numbers of rejected documents to the journal.
 		digests[name] = d.one(`select count(*) || ' ' || coalesce(md5(string_agg(r, '' order by r)), '')
-			from (select (to_jsonb(x) - '{last_used_at,seen_at,document_numbers,order_numbers}'::text[])::text as r
+			from (select (to_jsonb(x) - '{last_used_at,seen_at,document_numbers,order_numbers,document_natures}'::text[])::text as r
 				from ` + pgx.Identifier{name}.Sanitize() + ` x) rows`)
 	}
 	return digests

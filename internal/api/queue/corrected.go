@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/msgtype"
@@ -33,7 +31,11 @@ func (s *Search) withoutCorrected(ctx context.Context, list []rejection) ([]reje
 	if err != nil {
 		return nil, err
 	}
-	list = slices.DeleteFunc(list, func(r rejection) bool { return correctedUnderItsKey(keys[r.Content().Ref], r) })
+	for i, r := range list {
+		list[i].keyAccepted = correctedUnderItsKey(keys[r.Content().Ref], r)
+	}
+	// The sender may have left documents out, or reused the reference, so the key alone counts only if they have no known numbers.
+	list = slices.DeleteFunc(list, func(r rejection) bool { return r.keyAccepted && len(awaitedDocuments(r)) == 0 })
 	posted, err := s.postedSince(ctx, list)
 	if err != nil {
 		return nil, err
@@ -43,7 +45,7 @@ func (s *Search) withoutCorrected(ctx context.Context, list []rejection) ([]reje
 		awaited := awaitedDocuments(r)
 		r.numbersPosted = posted[i] > 0 && posted[i] >= len(awaited)
 		// Without a type, a despatch advice would count as the invoice with the same number.
-		if !r.numbersPosted || awaited[0].Type == "" {
+		if !r.numbersPosted || awaited[0].Type == "" && !r.keyAccepted {
 			open = append(open, r)
 		}
 	}
@@ -107,12 +109,13 @@ func classOf(messageType string) string {
 }
 
 // postedSince counts, by the index of each rejection, its awaited documents that the partner has posted from a later delivery. An
-// earlier document does not count, because the rejected one may be its correction. Test data corrects only test data.
+// earlier document does not count, because the rejected one may be its correction. Test data corrects only test data. A duplicate
+// or held message counts if it was accepted under the key of the rejection.
 func (s *Search) postedSince(ctx context.Context, list []rejection) (map[int]int, error) {
 	var places []int
 	var partners, types, classes, numbers, keys []string
 	var since []time.Time
-	var partly []bool
+	var partly, keyAccepted []bool
 	for i, r := range list {
 		for _, d := range awaitedDocuments(r) {
 			places = append(places, i)
@@ -123,28 +126,49 @@ func (s *Search) postedSince(ctx context.Context, list []rejection) (map[int]int
 			keys = append(keys, r.MessageID)
 			since = append(since, r.first)
 			partly = append(partly, r.Outcome == "partly")
+			keyAccepted = append(keyAccepted, r.keyAccepted)
 		}
 	}
 	if places == nil {
 		return nil, nil
 	}
-	found, err := pgrows.All(ctx, s.Documents.Pool, pgx.RowTo[int], `
-		select k.place
-		from unnest($1::int[], $2::text[], $3::text[], $4::text[], $5::text[], $6::timestamptz[], $7::bool[], $8::text[])
-			as k (place, partner, class, number, key, since, partly, type)
-		where exists (
-			select from document d
+	arrived := make([][]msgtype.Nature, len(places))
+	var n int
+	var typeCode, function string
+	var replaces bool
+	if err := pgrows.Each(ctx, s.Documents.Pool, []any{&n, &typeCode, &function, &replaces}, func() {
+		arrived[n-1] = append(arrived[n-1], arrivedNature(typeCode, function, replaces))
+	}, `
+		select k.n, found.*
+		from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::timestamptz[], $6::bool[], $7::text[], $8::bool[])
+			with ordinality as k (partner, class, number, key, since, partly, type, key_accepted, n)
+		cross join lateral (
+			select d.type_code, d.function_code, d.supersedes is not null from document d
 			where d.partner_id = k.partner collate "C" and d.number = k.number collate "C"
 				and (d.class = k.class or k.type in ('', split_part(d.message_type, ' ', 1)))
 				and (not d.test or k.key ~ '^(testing|[a-z]+:test):')
 				and (coalesce(d.arrived_at, d.received_at) > k.since or k.partly and d.message_id = k.key collate "C")
-			offset 0)`, places, partners, classes, numbers, keys, since, partly, types)
-	if err != nil {
+			union
+			select type_code, function_code, false from document_decision
+			where k.key_accepted and partner_id = k.partner collate "C" and message_id = k.key collate "C" and number = k.number
+			offset 0) as found`, partners, classes, numbers, keys, since, partly, types, keyAccepted); err != nil {
 		return nil, fmt.Errorf("look for the documents of rejected interchanges: %w", err)
 	}
 	counts := map[int]int{}
-	for _, place := range found {
-		counts[place]++
+	for n, place := range places {
+		stillMissing := func(awaited msgtype.Nature) bool { return !slices.ContainsFunc(arrived[n], awaited.IsMetBy) }
+		if len(arrived[n]) > 0 && !slices.ContainsFunc(list[place].Natures[numbers[n]], stillMissing) {
+			counts[place]++
+		}
 	}
 	return counts, nil
+}
+
+// arrivedNature returns the nature of a stored document. An original counts as a replacement if an operator has made it one.
+func arrivedNature(typeCode, function string, replaces bool) msgtype.Nature {
+	nature := msgtype.NatureOf(typeCode, function)
+	if replaces && nature.Revision != msgtype.Cancellation {
+		nature.Revision = msgtype.Replacement
+	}
+	return nature
 }

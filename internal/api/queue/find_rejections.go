@@ -78,6 +78,7 @@ type rejection struct {
 	api.JournalEntry           // the latest attempt
 	first            time.Time // the first one
 	numbersPosted    bool      // documents with its numbers have arrived since
+	keyAccepted      bool      // see correctedUnderItsKey
 }
 
 func rejectionID(d *journal.Delivery) string {

@@ -56,7 +56,7 @@ func findTests(ctx context.Context, s *Search) error {
 // notLive returns, for each record, the documents that have not arrived as production data. Those that it omits are zero.
 //
 // An interchange has arrived if the same bytes have been accepted under a production key. A document has if the partner has
-// later sent one of the same class and number, unless that names another issuer. An earlier document does not count, because
+// later sent one of the same class, number and nature, unless that names another issuer. An earlier document does not count, because
 // the test may be its correction.
 func (s *Search) notLive(ctx context.Context, list []kept[missing.Tests]) ([][]missing.Document, error) {
 	type place struct{ Record, Document int }
@@ -79,13 +79,16 @@ func (s *Search) notLive(ctx context.Context, list []kept[missing.Tests]) ([][]m
 	arrived := map[place]bool{}
 	var at place
 	var whole bool
-	if err := pgrows.Each(ctx, s.Documents.Pool, []any{&at.Record, &at.Document, &whole}, func() {
+	var typeCode, function string
+	var replaces bool
+	if err := pgrows.Each(ctx, s.Documents.Pool, []any{&at.Record, &at.Document, &whole, &typeCode, &function, &replaces}, func() {
 		if whole {
-			at.Document = -1
+			arrived[place{at.Record, -1}] = true
+		} else if list[at.Record].entry.Documents[at.Document].Nature.IsMetBy(arrivedNature(typeCode, function, replaces)) {
+			arrived[at] = true
 		}
-		arrived[at] = true
 	}, `
-		select record, document, whole from (
+		select record, document, whole, found.* from (
 			select *, document = 0 and key like 'testing:%' and exists (
 				select from (
 					select partner_id, message_id, payload_sha256, outcome from delivery
@@ -94,14 +97,16 @@ func (s *Search) notLive(ctx context.Context, list []kept[missing.Tests]) ([][]m
 					and d.message_id not like 'testing:%') as whole
 			from unnest($1::int[], $2::int[], $3::text[], $4::text[], $5::bytea[], $6::text[], $7::text[], $8::timestamptz[])
 				as k (record, document, partner, key, digest, class, number, since) offset 0) as k
-		where whole or number <> '' and exists (
-			select from document d
-			where d.partner_id = k.partner collate "C" and d.number = k.number collate "C" and d.class = k.class
+		cross join lateral (
+			select '', '', false where whole
+			union all
+			select d.type_code, d.function_code, d.supersedes is not null from document d
+			where k.number <> '' and d.partner_id = k.partner collate "C" and d.number = k.number collate "C" and d.class = k.class
 				and not d.test and coalesce(d.arrived_at, d.received_at) > k.since and not exists (
 					select from document t
 					where t.partner_id = d.partner_id and t.number = d.number and t.message_id || '' = k.key and t.issuer_id <> d.issuer_id
 					offset 0)
-			offset 0)`, records, documents, partners, keys, digests, classes, numbers, since); err != nil {
+			offset 0) as found`, records, documents, partners, keys, digests, classes, numbers, since); err != nil {
 		return nil, fmt.Errorf("look for the production copies of test documents: %w", err)
 	}
 	open := make([][]missing.Document, len(list))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/journal"
 )
@@ -100,13 +101,14 @@ func readKept[T any](ctx context.Context, s *Search, partner string) ([]kept[T],
 
 // keptRow is the entry for a journal row. It has the fields that the row's own JSON omits, if an item needs them.
 type keptRow struct {
-	Row       *journal.Delivery          `json:"row"`
-	SHA256    []byte                     `json:"sha256"`
-	PayloadIn *time.Time                 `json:"payload_month"`
-	AckIn     *time.Time                 `json:"ack_month"`
-	Diagnosis *journal.Diagnosis         `json:"diagnosis"`
-	Numbers   []string                   `json:"numbers"`
-	Receipt   gateway.InterchangeReceipt `json:"receipt,omitzero"`
+	Row       *journal.Delivery           `json:"row"`
+	SHA256    []byte                      `json:"sha256"`
+	PayloadIn *time.Time                  `json:"payload_month"`
+	AckIn     *time.Time                  `json:"ack_month"`
+	Diagnosis *journal.Diagnosis          `json:"diagnosis"`
+	Numbers   []string                    `json:"numbers"`
+	Natures   map[string][]msgtype.Nature `json:"natures,omitempty"`
+	Receipt   gateway.InterchangeReceipt  `json:"receipt,omitzero"`
 }
 
 func (k keptRow) delivery() *journal.Delivery {
@@ -116,6 +118,7 @@ func (k keptRow) delivery() *journal.Delivery {
 	d.AckIn = k.AckIn
 	d.Diagnosis = k.Diagnosis
 	d.DocumentNumbers = k.Numbers
+	d.Natures = k.Natures
 	return d
 }
 
@@ -123,7 +126,7 @@ func (k keptRow) delivery() *journal.Delivery {
 func (s *Search) keepRow(item *Item, id string, first time.Time, d *journal.Delivery, receipt gateway.InterchangeReceipt) {
 	if s.scope.keeping {
 		item.records = append(item.records, missing.New(missing.Ref{Partner: d.Partner, Kind: s.kind.Name, ID: id}, first,
-			keptRow{d, d.SHA256, d.PayloadIn, d.AckIn, d.Diagnosis, d.DocumentNumbers, receipt}))
+			keptRow{d, d.SHA256, d.PayloadIn, d.AckIn, d.Diagnosis, d.DocumentNumbers, d.Natures, receipt}))
 	}
 }
 

@@ -33,10 +33,10 @@ type Function struct {
 func FunctionOf(code string) Function { return functions[code] }
 
 // MayBeVoid reports whether a stored function code says that a document of any class may not be in force, although it is
-// not a cancellation: the document is a test, a draft, on hold or withdrawn.
+// not a cancellation: the document is a test, a draft (which includes a proposal or a provisional document), on hold or withdrawn.
 func MayBeVoid(code string) bool {
 	switch code {
-	case "23", "40", "50", "53", "x12:21", "x12:24", "x12:42", "x12:46", "x12:48", "x12:77":
+	case "16", "23", "40", "46", "50", "53", "x12:16", "x12:21", "x12:24", "x12:42", "x12:46", "x12:48", "x12:77":
 		return true
 	}
 	return false

@@ -73,8 +73,9 @@ func DocumentNumber[S Segment](message []S) string {
 
 // Number is a document number, or the number of an order that a document refers to.
 type Number struct {
-	Text  string
-	Order bool
+	Text   string
+	Order  bool
+	Nature Nature // of a document
 }
 
 // Numbers iterates over the numbers in segments, which may be invalid and may span several messages.
@@ -83,11 +84,13 @@ func Numbers[S Segment](segments []S) iter.Seq[Number] {
 		last := "" // the tag of the message's latest opening segment
 		for _, s := range segments {
 			document, order := "", ""
+			var nature Nature
 			tag := s.Tag()
 			switch o, opens := openings[tag]; {
 			case opens && (o.After == "" || o.After == last):
 				if last = tag; o.Number > 0 {
 					document = s.Get(o.Number, 1)
+					nature = natureOfOpening(s, o)
 				}
 				if o.Order > 0 {
 					order = s.Get(o.Order, 1)
@@ -101,7 +104,7 @@ func Numbers[S Segment](segments []S) iter.Seq[Number] {
 			case (tag == "REF" || tag == "N9") && s.Get(1, 1) == "PO":
 				order = s.Get(2, 1)
 			}
-			if document != "" && !yield(Number{Text: document}) || order != "" && !yield(Number{Text: order, Order: true}) {
+			if document != "" && !yield(Number{Text: document, Nature: nature}) || order != "" && !yield(Number{Text: order, Order: true}) {
 				return
 			}
 		}

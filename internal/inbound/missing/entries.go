@@ -33,6 +33,8 @@ type Document struct {
 	Type   string `json:"type"`
 	Class  string `json:"class"`
 	Number string `json:"number"`
+
+	Nature msgtype.Nature `json:"nature,omitzero"`
 }
 
 // maxDocuments limits Tests.Documents.

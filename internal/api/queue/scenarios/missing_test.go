@@ -389,3 +389,48 @@ func TestANewSubscriptionCountsEarlierDocumentsUnlessItsStartIsStated(t *testing
 		})
 	}
 }
+
+func TestADocumentOfAnotherKindEndsNoRow(t *testing.T) {
+	t.Parallel()
+	document := func(reference int, typeCode, function string, edits ...string) string {
+		return invoice("acme", reference, append(edits, fmt.Sprintf("380+RE-%d+9", reference), typeCode+"+RE-1+"+function)...)
+	}
+	for name, c := range map[string]struct{ missing, other [2]string }{
+		"a credit note for an invoice":     {[2]string{"380", "9"}, [2]string{"381", "9"}},
+		"a pro forma invoice":              {[2]string{"380", "9"}, [2]string{"325", "9"}},
+		"an original for its cancellation": {[2]string{"380", "1"}, [2]string{"380", "9"}},
+		"an original for its replacement":  {[2]string{"380", "5"}, [2]string{"380", "9"}},
+	} {
+		for kind, first := range map[string]string{
+			"rejection":    document(1, c.missing[0], c.missing[1], wrongCount...),
+			"test_flagged": flagged(document(1, c.missing[0], c.missing[1])),
+		} {
+			t.Run(name+"/"+kind, func(t *testing.T) {
+				t.Parallel()
+				r := newRig(t)
+				r.Receive("acme", "", first)
+				r.Receive("acme", "", document(2, c.other[0], c.other[1]))
+				r.wantRows(kind, "medium 1")
+				r.keep()
+				r.wantRows(kind, "medium 1")
+				r.Receive("acme", "", document(3, c.missing[0], c.missing[1]))
+				r.wantRows(kind)
+			})
+		}
+	}
+}
+
+func TestAReusedReferenceEndsNoRowOfAnotherDocument(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.Receive("acme", "", invoice("acme", 1, wrongCount...))
+	r.Receive("acme", "", renumbered(7, 1))
+	r.wantRows("rejection", "medium 1")
+	r.Receive("acme", "", renumbered(1, 2))
+	r.wantRows("rejection")
+
+	r.Receive("acme", "", renumbered(1, 3, wrongCount...))
+	r.wantRows("rejection", "medium 1")
+	r.Receive("acme", "", renumbered(1, 3)) // a duplicate
+	r.wantRows("rejection")
+}
