@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/partners"
 )
 
 // A supplier's documents can be submitted for the supplier or for a hub that speaks for it, so every search for an earlier
@@ -13,11 +14,21 @@ import (
 
 // sharingRecipients returns a partner, and the partners whose messages can reach the same recipient as its own.
 func (s *Store) sharingRecipients(partner string) []string {
-	ids := []string{partner}
-	if p := s.Partner(partner); p != nil {
-		ids = slices.Concat(ids, p.SpeaksFor, p.SendingHubs)
+	p := s.Partner(partner)
+	if p == nil {
+		return []string{partner}
 	}
-	return ids
+	others := slices.DeleteFunc(slices.Concat(p.SpeaksFor, p.SendingHubs), func(id string) bool {
+		other := s.Partner(id)
+		return other != nil && isSupplierOfTwoOrganisations(p, other)
+	})
+	return append([]string{partner}, others...)
+}
+
+// isSupplierOfTwoOrganisations reports whether two partners are one supplier, to which each organisation sends its own documents.
+func isSupplierOfTwoOrganisations(a, b *partners.Partner) bool {
+	hasAddress := func(address partners.Identifier) bool { return slices.Contains(b.Identifiers, address) }
+	return a.Organisation != b.Organisation && slices.ContainsFunc(a.Identifiers, hasAddress)
 }
 
 // queueLockHubs queues the locks that make a submission for a supplier wait for those for its hubs. The locks are shared,

@@ -115,3 +115,31 @@ func TestConcurrentSubmissionsForASupplierAndItsHubSendOneCopy(t *testing.T) {
 		}
 	}
 }
+
+func TestTwoOrganisationsSendOneOrderNumberToTheirSharedSupplier(t *testing.T) {
+	r := newRig(t, "")
+	text := strings.Replace(configuration, "send: {by: folder, %s}", "send: {by: folder}\nspeaks_for: [acme-south]", 1) + `---
+kind: Organisation
+id: south
+identifiers: [{qualifier: ZZ, id: SOUTH}]
+---
+kind: Partner
+id: acme-south
+organisation: south
+identifiers: [{qualifier: ZZ, id: ACME}]
+send: {by: folder}
+`
+	specs, err := partners.Reader{}.Read("", []byte(text))
+	r.check(err)
+	r.check(pgx.BeginFunc(t.Context(), r.pool, func(tx pgx.Tx) error {
+		_, err := r.directory.Store.Apply(t.Context(), tx, specs)
+		return err
+	}))
+	r.check(r.directory.Load(t.Context()))
+	ofSouth := func(text string) string { return strings.ReplaceAll(text, "NORTH", "SOUTH") }
+	r.submitFor("acme", "1", isa(1, 1, x850("0001", "PO-1")), outbound.Queued)
+	r.submitFor("acme-south", "2", ofSouth(isa(2, 2, x850("0001", "PO-1"))), outbound.Queued)
+	r.submitFor("acme-south", "3", ofSouth(isa(3, 3, x850("0001", "PO-2"))), outbound.Queued)
+	r.submitFor("acme", "4", isa(4, 4, x850("0001", "PO-2")), outbound.Queued)
+	r.submitFor("acme-south", "5", ofSouth(isa(5, 5, x850("0001", "PO-2"))), outbound.Held)
+}
