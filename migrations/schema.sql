@@ -180,6 +180,8 @@ begin
                 where a.partner_id <> b.partner_id order by 1)),
         (2, 'the events of an organisation''s partners (subscriptions %s)', 'list the partners, and set include_partners: false',
             array(select name from subscription where spec @> '{"include_partners": true}' order by 1)),
+        (2, 'a mail subscription that renews its token (subscriptions %s)', 'replace mail.client_secret by mail.token or a password',
+            array(select name from subscription where spec @? '$.mail.client_secret' order by 1)),
         (2, 'an encoding that release 0.9 does not know (partners %s)', 'change reading.charset and reading.default_charset',
             array(select partner_id from partner where exists (
                 select from unnest(array[spec #>> '{reading,charset}', spec #>> '{reading,default_charset}']) as name
@@ -580,7 +582,8 @@ CREATE TABLE public.delivery (
     delivered_by text,
     as4 jsonb,
     charset text,
-    unsent_receipt text
+    unsent_receipt text,
+    document_natures text
 )
 PARTITION BY RANGE (purge_month);
 
@@ -615,7 +618,8 @@ CREATE TABLE public.delivery_default (
     delivered_by text,
     as4 jsonb,
     charset text,
-    unsent_receipt text
+    unsent_receipt text,
+    document_natures text
 );
 
 CREATE TABLE public.delivery_held (
@@ -649,7 +653,8 @@ CREATE TABLE public.delivery_held (
     delivered_by text,
     as4 jsonb,
     charset text,
-    unsent_receipt text
+    unsent_receipt text,
+    document_natures text
 );
 
 CREATE TABLE public.document (
