@@ -201,7 +201,7 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 	case "archive":
 		l.add("archive status")
 	case "backup":
-		l.add("database backup DIR")
+		l.add("database backup DIR --keep 7")
 	case api.CauseJobFailed:
 		l.add("doctor")
 		l.add("queue retry %s", item.ID)
