@@ -40,15 +40,15 @@ var readers = map[string][]string{
 	"internal/payables/payment": {"document", "recovery_decision"},       // for the partner of an invoice that has no status, and lost revocations
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
-	"internal/api/queue":             {"delivery", "document", "habit", "job", "node", "partner", "subscription", "subscription_stream", "subscription_event", "outbox"}, // for only those rows that have a problem
-	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner", "node"},                                                     // for the files and versions that a restore leaves uncertain
-	"internal/inbound/doccheck":      {"document", "document_decision", "drift_copy", "drift_alert"},                                                                     // for the evidence about a message
-	"internal/inbound/later":         {"document", "document_decision", "inbox", "variant"},                                                                              // for the messages that followed a drift
-	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                                                                               // for the drifts that a posting concerns
-	"internal/inbound/refusals":      {"delivery", "inbox"},                                                                                                              // for the resends of refused requests
-	"internal/inbound/held":          {"payload", "inbox"},                                                                                                               // a description is deleted with them
-	"internal/projection":            {"document", "outbound_message", "payload"},                                                                                        // a record of a failed job is deleted with them
-	"internal/projection/conversion": {"node"},                                                                                                                           // for the last checkpoint of an earlier release
+	"internal/api/queue":             {"delivery", "document", "document_decision", "habit", "job", "node", "partner", "subscription", "subscription_stream", "subscription_event", "outbox"}, // for only those rows that have a problem
+	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner", "node"},                                                                          // for the files and versions that a restore leaves uncertain
+	"internal/inbound/doccheck":      {"document", "document_decision", "drift_copy", "drift_alert"},                                                                                          // for the evidence about a message
+	"internal/inbound/later":         {"document", "document_decision", "inbox", "variant"},                                                                                                   // for the messages that followed a drift
+	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                                                                                                    // for the drifts that a posting concerns
+	"internal/inbound/refusals":      {"delivery", "inbox"},                                                                                                                                   // for the resends of refused requests
+	"internal/inbound/held":          {"payload", "inbox"},                                                                                                                                    // a description is deleted with them
+	"internal/projection":            {"document", "outbound_message", "payload"},                                                                                                             // a record of a failed job is deleted with them
+	"internal/projection/conversion": {"node"},                                                                                                                                                // for the last checkpoint of an earlier release
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
 		"drift_recheck", "service_health", "report_recount", "node", "node_return", "source", "source_status", "habit_pass", "purge"}, // for the timers and heartbeats of the wake-up
 	"purge": {"partner_revision", "delivery", "acknowledgement", "inbox",

@@ -39,6 +39,7 @@ func (q *Queue) Keep(ctx context.Context) error {
 		if changed, err = s.earlierTests(ctx); err != nil {
 			return err
 		}
+		changed = slices.DeleteFunc(changed, func(r missing.Record) bool { return s.read[r.Ref] != nil }) // a stored one has more detail
 	}
 	for ref, r := range open {
 		if !bytes.Equal(r.Entry, s.read[ref]) {
