@@ -45,7 +45,7 @@ document to phase2: signed sha256, encrypted aes128-cbc, MDN signed
 document to phase2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, async
 document to pyas2: signed sha256, encrypted aes128-cbc, MDN signed
 document to pyas2: compressed, signed sha256, encrypted aes256-cbc, MDN signed, async
-`
+` + groupCase + "\n"
 
 // fetched are the arguments of the script that fetches the peers.
 func (r *run) fetched() []string {

@@ -10,7 +10,8 @@
 //     their MDNs; functional acknowledgements leave by themselves, and the receivers bring
 //     their MDNs to edigw's /as2;
 //   - documents submitted through the API reach OpenAS2, phase2, pyas2lib and Camel, and OpenSSL
-//     verifies the stored MDNs.
+//     verifies the stored MDNs;
+//   - OpenAS2 sends for one supplier to two organisations, and gets an 824 from each.
 //
 // Usage:
 //

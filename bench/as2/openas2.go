@@ -84,7 +84,9 @@ func alias(i int) string { return fmt.Sprint("OA", i) }
 // that receive under the names of received.
 func (r *run) startOpenAS2(ctx context.Context, url string, list []variant, received []string, ports openAS2Ports) (*openAS2, error) {
 	o := &openAS2{dir: filepath.Join(r.work, "openas2"), openAS2Ports: ports}
-	return o, r.launchOpenAS2(ctx, o, sender, receiver, openAS2Config, o.partnerships(url, list, received))
+	config := strings.Replace(openAS2Config, "</processor>", storeBySender+"</processor>", 1)
+	partnerships := strings.Replace(o.partnerships(url, list, received), "</partnerships>", groupPartnerships(url)+"</partnerships>", 1)
+	return o, r.launchOpenAS2(ctx, o, sender, receiver, config, partnerships)
 }
 
 // startOpenAS2Receiver starts OpenAS2 with the receiver's name and key, so that it accepts the same messages as edigw.
@@ -214,11 +216,16 @@ func (o *openAS2) partnerships(url string, list []variant, received []string) st
 
 // send puts a file into the folder that is sent from.
 func (o *openAS2) send(i int, file string, content []byte) error {
+	return o.sendAs(alias(i), plainName, file, content)
+}
+
+// sendAs is like send with the given AS2 names.
+func (o *openAS2) sendAs(from, to, file string, content []byte) error {
 	whole := filepath.Join(o.dir, "part")
 	if err := os.WriteFile(whole, content, 0o600); err != nil {
 		return err
 	}
-	return os.Rename(whole, filepath.Join(o.dir, "out", alias(i)+"-"+plainName+"-"+file))
+	return os.Rename(whole, filepath.Join(o.dir, "out", from+"-"+to+"-"+file))
 }
 
 // accepted waits until OpenAS2 has taken an MDN for the file, or has given up.

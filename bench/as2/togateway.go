@@ -129,7 +129,12 @@ func (r *run) bothWays(ctx context.Context, g *gateway, servers map[string]*serv
 		}
 	}
 	if !r.short && (r.by == "" || r.by == "openas2") {
-		return r.openAS2ToGateway(ctx, g, o)
+		if err := r.openAS2ToGateway(ctx, g, o); err != nil {
+			return err
+		}
+	}
+	if (r.by == "" || r.by == "openas2") && r.Choice.Wants(groupCase) {
+		r.Says(groupCase, r.tradeWithGroup(ctx, g, o.openAS2, servers["openas2"]))
 	}
 	return nil
 }
