@@ -36,17 +36,22 @@ func (r recipient) excludes(organisation string) bool {
 
 func (g *Gateway) isGroup() bool { return g.Organisations != nil && g.Organisations.IsGroup() }
 
-// recipientAmong returns the first of the addresses that an organisation owns, or else the first.
+// recipientAmong returns the first of the addresses that an organisation owns, or else the first. If several organisations
+// own it, as the members of a tax group do, a later address can select one of them.
 func (g *Gateway) recipientAmong(ic *edi.Interchange, addresses ...edi.Party) recipient {
 	if !g.isGroup() || len(addresses) == 0 {
 		return recipient{}
 	}
+	to := recipient{address: addresses[0]}
 	for _, a := range addresses {
-		if ids := g.Organisations.Addressed(FormsOf(ic, a)...); len(ids) > 0 {
+		switch ids := g.Organisations.Addressed(FormsOf(ic, a)...); {
+		case len(ids) == 1 && !to.excludes(ids[0]):
 			return recipient{a, ids}
+		case len(ids) > 1 && len(to.organisations) == 0:
+			to = recipient{a, ids}
 		}
 	}
-	return recipient{address: addresses[0]}
+	return to
 }
 
 // findRecipients sets the recipient of each readable part.
@@ -100,8 +105,17 @@ func (g *Gateway) SendersOf(ic *edi.Interchange) []*partners.Partner {
 	return PartnersAt(g.Senders, FormsOf(ic, ic.Sender)...)
 }
 
-// SenderOf returns the partner that the envelope of an interchange names, or nil. It matches addresses as Receive does,
-// for channels that have no authenticated partner.
+// OwnerOf returns the partner that the sender and recipient of an interchange in payload select, or nil, and whether one of
+// several organisations has the recipient. It matches addresses as Receive does, for channels that have no authenticated partner.
+func (g *Gateway) OwnerOf(f *Format, payload *edi.Payload, ic *edi.Interchange) (owner *partners.Partner, addressed bool, err error) {
+	p := &part{payload: payload, format: f, ic: ic}
+	if err := g.findRecipients(p); err != nil {
+		return nil, false, err
+	}
+	return g.interchangeOwner(nil, ic, p.to), len(p.to.organisations) > 0, nil
+}
+
+// SenderOf returns the partner that the envelope alone selects, or nil.
 func (g *Gateway) SenderOf(ic *edi.Interchange) *partners.Partner {
 	return g.interchangeOwner(nil, ic, g.recipientAmong(ic, ic.Recipient))
 }

@@ -242,7 +242,8 @@ func (e *Env) selectPartner(r *Record, payload *edi.Payload, line *gateway.Line)
 // sender. The gateway checks the senders of all interchanges against that partner.
 func (e *Env) partnerBySender(payload *edi.Payload, line *gateway.Line) (string, error) {
 	g := e.Gateway
-	ic, err := firstInterchange(payload, g.Formats)
+	first, err := firstInterchange(g, payload)
+	ic := first.ic
 	switch {
 	case err != nil:
 		return "", err
@@ -257,26 +258,45 @@ func (e *Env) partnerBySender(payload *edi.Payload, line *gateway.Line) (string,
 		return "", &RefusedError{Reason: ReasonUnknownPartner, Detail: "the XML document or PDF has no SBDH that names its sender; " +
 			"add one, select the partner with partner_header, or give the partner a source of its own"}
 	}
-	// If the recipient selects no partner, any with the sender's address can deliver, so that the gateway records the rejection.
-	senders := g.SendersOf(ic)
-	if owner := g.SenderOf(ic); owner != nil {
-		senders = slices.Insert(senders, 0, owner)
+	if id := e.carrierOf(first.owner); id != "" {
+		return id, nil
 	}
-	for _, owner := range senders {
-		if slices.Contains(e.Spec.Partners, owner.ID) {
-			return owner.ID, nil
+	// Any partner with the sender's address can deliver the interchange, so that the gateway records the rejection.
+	senders := g.SendersOf(ic)
+	var carriers []string
+	for _, sender := range senders {
+		if id := e.carrierOf(sender); id != "" && !slices.Contains(carriers, id) {
+			carriers = append(carriers, id)
 		}
-		for _, id := range e.Spec.Partners {
-			if p := g.Partner(id); p != nil && slices.Contains(p.SpeaksFor, owner.ID) {
-				return id, nil
-			}
-		}
+	}
+	switch {
+	case len(carriers) > 1 && !first.addressed: // the gateway would take the choice for evidence of the organisation
+		return "", &RefusedError{Reason: ReasonUnknownPartner, Detail: fmt.Sprintf("sender %.40q is a partner of several organisations, "+
+			"and recipient %.40q is none of them; add the recipient to the identifiers of its organisation", ic.Sender.ID, ic.Recipient.ID)}
+	case len(carriers) > 0:
+		return carriers[0], nil
 	}
 	if len(senders) > 0 {
 		line.Claimed = senders[0].ID
 	}
 	return "", &RefusedError{Reason: ReasonUnknownPartner,
 		Detail: fmt.Sprintf("sender %.40q with qualifier %.10q is not one of the source's partners", ic.Sender.ID, ic.Sender.Qualifier)}
+}
+
+// carrierOf returns the ID of p if the source lists it, or else that of a listed partner that speaks for p, or "". p may be nil.
+func (e *Env) carrierOf(p *partners.Partner) string {
+	if p == nil {
+		return ""
+	}
+	if slices.Contains(e.Spec.Partners, p.ID) {
+		return p.ID
+	}
+	for _, id := range e.Spec.Partners {
+		if hub := e.Gateway.Partner(id); hub != nil && slices.Contains(hub.SpeaksFor, p.ID) {
+			return id
+		}
+	}
+	return ""
 }
 
 // acceptsUnparsed reports whether any partner of the source may send files that are not parsed.
@@ -287,18 +307,30 @@ func (e *Env) acceptsUnparsed() bool {
 	})
 }
 
+// ownedInterchange is an interchange with the results of Gateway.OwnerOf.
+type ownedInterchange struct {
+	ic        *edi.Interchange
+	owner     *partners.Partner
+	addressed bool
+}
+
 // firstInterchange returns the first interchange of a payload that names a sender, or is an XML document or a PDF that
-// yields none. The result is nil if there is no such interchange.
-func firstInterchange(payload *edi.Payload, formats []gateway.Format) (first *edi.Interchange, err error) {
+// yields none. The result is zero if there is no such interchange.
+func firstInterchange(g *gateway.Gateway, payload *edi.Payload) (first ownedInterchange, err error) {
+	formats := g.Formats
+	walked := payload
 	reading := gateway.Reading{Undigested: true}
 	found := errors.New("found")
-	find := func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	find := func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) (err error) {
 		refusedPDF := fault != nil && fault.Value == edi.FormatPDF && fault.Severity >= edi.SeverityError
 		if ic.Sender.ID == "" && (ic.Syntax != edi.SyntaxXML || fault != nil) && !refusedPDF {
 			return nil
 		}
-		first = ic
-		return found
+		first.ic = ic
+		if ic.Sender.ID != "" {
+			first.owner, first.addressed, err = g.OwnerOf(f, walked, ic)
+		}
+		return cmp.Or(err, found)
 	}
 	container, err := unwrap.StartsWithContainer(payload, nil)
 	if err == nil && !container {
@@ -307,6 +339,7 @@ func firstInterchange(payload *edi.Payload, formats []gateway.Format) (first *ed
 	if err == nil {
 		var text *gateway.Unwrapped
 		if text, err = gateway.Unwrap(payload, formats, reading); err == nil {
+			walked = text.Payload
 			err = text.Walk(find)
 			_ = text.Close() // unlinked files: there is nothing to recover
 		}
@@ -314,7 +347,7 @@ func firstInterchange(payload *edi.Payload, formats []gateway.Format) (first *ed
 	if errors.Is(err, found) || errors.Is(err, gateway.ErrTooMany) || edi.AsError(err) != nil {
 		return first, nil
 	}
-	return nil, err
+	return ownedInterchange{}, err
 }
 
 // sleep waits for d and reports whether ctx is still live.
