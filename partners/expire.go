@@ -19,8 +19,8 @@ func ExpireRevisions(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.C
 		Set: `expired = true, cause = '', applied_by = '', spec = jsonb_strip_nulls(jsonb_build_object(
 			'id', t.partner_id, 'organisation', t.spec -> 'organisation', 'retention', t.spec -> 'retention', 'identifiers', (
 				select jsonb_agg(address) from jsonb_path_query(t.spec, '$.identifiers[*]') as address
-				where exists (select from partner_identifier i join partner heir using (partner_id)
-					join partner former on former.partner_id = t.partner_id and former.organisation_id = heir.organisation_id
+				where exists (select from partner_identifier i join partner_revision heir using (partner_id)
+					join partner_revision former on former.partner_id = t.partner_id and former.spec -> 'organisation' = heir.spec -> 'organisation'
 					where i.partner_id <> t.partner_id and i.qualifier = address ->> 'qualifier' and i.identifier = address ->> 'id'))))`,
 	}.Expire(ctx, tx, s)
 }
