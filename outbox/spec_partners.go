@@ -60,9 +60,7 @@ func (s *Spec) ResolvePartners(ctx context.Context, q pgrows.Querier) error {
 	}
 	if s.Originals || len(organisations) == 0 {
 		s.IncludePartners = nil
-		return nil
-	}
-	if s.IncludePartners == nil {
+	} else if s.IncludePartners == nil {
 		if s.IncludePartners, err = defaultInclusion(ctx, q, s.Name, organisations); err != nil {
 			return err
 		}
@@ -70,11 +68,19 @@ func (s *Spec) ResolvePartners(ctx context.Context, q pgrows.Querier) error {
 	for _, l := range listed {
 		namesForeignPartner := l.PartnerOf != "" && !slices.Contains(organisations, l.PartnerOf)
 		if s.IncludesPartners() && l.IsOrganisation && namesForeignPartner {
-			return &SpecFault{s.Name, "partners", fmt.Sprintf("%q is both an organisation and a partner of %s: "+
-				"list the organisation's partners instead, or set include_partners: false to select the partner", l.ID, l.PartnerOf)}
+			problem := fmt.Sprintf("%q is both an organisation and a partner of %s: list the organisation's partners instead", l.ID, l.PartnerOf)
+			if !s.Originals {
+				problem += ", or set include_partners: false to select the partner"
+			}
+			return &SpecFault{s.Name, "partners", problem}
 		}
 	}
 	return nil
+}
+
+// Subscribers returns the names of the subscriptions that list the ID of a partner or organisation, in order.
+func Subscribers(ctx context.Context, tx pgx.Tx, id string) ([]string, error) {
+	return pgrows.All(ctx, tx, pgx.RowTo[string], `select s.name from subscription s where `+storedSettings+`->'partners' ? $1 order by 1`, id)
 }
 
 // defaultInclusion returns true, unless the stored subscription already lists one of the organisations. That one keeps its

@@ -113,7 +113,9 @@ func TestAnUnknownOrAmbiguousIDIsRefused(t *testing.T) {
 	originals.Name = "files"
 	originals.Types = nil
 	originals.Originals = true
-	for _, spec := range []outbox.Spec{listing("acme", "nroth"), originals, listing("north")} {
+	ambiguous := originals
+	ambiguous.Partners = []string{"north"}
+	for _, spec := range []outbox.Spec{listing("acme", "nroth"), originals, listing("north"), ambiguous} {
 		err := p.tx(func(tx pgx.Tx) error { return outbox.Put(spec, new(bool))(t.Context(), tx) })
 		if fault, ok := errors.AsType[*outbox.SpecFault](err); !ok || fault.Key != "partners" {
 			t.Errorf("%v: %v", spec.Partners, err)

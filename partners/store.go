@@ -39,6 +39,8 @@ type Store struct {
 	ReviewSwitch SwitchReviewer
 	// CheckKey, if not nil, checks a new or changed route.key.
 	CheckKey KeyChecker
+	// Subscribers, if not nil, returns the names of the subscriptions that list the ID of a partner or organisation.
+	Subscribers func(ctx context.Context, tx pgx.Tx, id string) ([]string, error)
 	// BeforeMove, if not nil, is called before a partner is stored with another organisation.
 	BeforeMove func(ctx context.Context, tx pgx.Tx, partner, organisation string) error
 

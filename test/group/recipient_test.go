@@ -6,9 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/outbox"
 )
 
 func TestASupplierTradesWithTwoOrganisations(t *testing.T) {
@@ -132,4 +135,31 @@ func TestTheSenderSelectsThePartnerOfASubmission(t *testing.T) {
 			t.Errorf("%+v: %d %s", c, status, got)
 		}
 	}
+}
+
+func TestTheBuyerSelectsAMemberOfATaxGroup(t *testing.T) {
+	r := newRig(t)
+	r.apply(strings.Replace(organisation("beta", beta), vatNumbers["beta"], vatNumbers["alpha"], 1),
+		supplierOf("beta", ""), supplierOf("alpha", ""))
+	text := enveloped("9930:de"+vatNumbers["alpha"], ubl(endpoint(beta), "1"))
+	r.Receive("mill-alpha", "", text)
+	r.Receive("mill-beta", "", text)
+	r.expectDocuments("mill-beta 1")
+}
+
+func TestANewIDDoesNotJoinTheSubscriptionOfAnotherOrganisation(t *testing.T) {
+	r := newRig(t)
+	spec := outbox.Spec{Name: "erp", Partners: []string{"beta", "mill-alpha"}, Folder: &outbox.FolderSpec{Name: "erp"}}
+	if err := spec.Complete(); err != nil {
+		t.Fatal(err)
+	}
+	if err := pgx.BeginFunc(t.Context(), r.Pool, func(tx pgx.Tx) error { return outbox.Put(spec, new(bool))(t.Context(), tx) }); err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{"{kind: Partner, id: beta, organisation: gamma}", "{kind: Organisation, id: mill-alpha}"} {
+		if _, err := r.Apply(t.Context(), accounts.Identity{}, []byte(text)); err == nil || !strings.Contains(err.Error(), "subscription erp") {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+	r.apply("{kind: Partner, id: gamma, organisation: alpha}") // no subscription lists it
 }

@@ -128,7 +128,8 @@ func New(t *testing.T) *Rig {
 	r := &Rig{T: t, Pool: pgtest.New(t), Tokens: map[accounts.Role]string{}}
 	ctx := t.Context()
 	log := slog.New(slog.NewTextHandler(&r.Logged, &slog.HandlerOptions{Level: slog.LevelDebug}))
-	people, store := &accounts.Store{Pool: r.Pool}, &partners.Store{Pool: r.Pool, CheckGuide: guide.Faults, ReviewSwitch: payables.ReviewSwitch}
+	people, store := &accounts.Store{Pool: r.Pool}, &partners.Store{Pool: r.Pool, CheckGuide: guide.Faults, ReviewSwitch: payables.ReviewSwitch,
+		Subscribers: outbox.Subscribers}
 	r.Directory = &partners.Directory{Store: store, Log: log}
 	if err := r.Directory.Load(ctx); err != nil {
 		t.Fatal(err)
