@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"encoding"
+	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -21,6 +23,7 @@ func (a *app) logger(format, level string) *slog.Logger {
 	o := &slog.HandlerOptions{Level: least}
 	handlerFor := func(w io.Writer) slog.Handler {
 		if format == "json" {
+			o.ReplaceAttr = useStringMethod
 			return slog.NewJSONHandler(w, o)
 		}
 		return slog.NewTextHandler(w, o)
@@ -30,6 +33,20 @@ func (a *app) logger(format, level string) *slog.Logger {
 	}
 	out := &journalWriter{to: a.stderr}
 	return slog.New(journalHandler{handlerFor(out), out})
+}
+
+// useStringMethod logs a value that has no JSON form of its own as the text format does. Otherwise a struct without
+// exported fields would appear as {}.
+func useStringMethod(_ []string, attr slog.Attr) slog.Attr {
+	if attr.Value.Kind() != slog.KindAny {
+		return attr
+	}
+	switch value := attr.Value.Any().(type) {
+	case error, json.Marshaler, encoding.TextMarshaler:
+	case fmt.Stringer:
+		attr.Value = slog.StringValue(fmt.Sprint(value)) // Sprint also accepts a nil pointer
+	}
+	return attr
 }
 
 // reportExit prints the error that ends a command.
