@@ -81,7 +81,8 @@ func TestUpgradeBringsNoOldFailuresBack(t *testing.T) {
 	s.await(`select count(*) from missing_cursor`, 1)
 	got := queueCounts(current)
 	maps.DeleteFunc(got, func(cause string, _ int) bool { return cause == "totals-unverified" })
-	if diff := cmp.Diff(map[string]int{"rejection": 2, "refusal": 1, "test_flagged": 1}, got); diff != "" {
+	// Only the last round counts. "partner" is the cause of a request with a wrong token.
+	if diff := cmp.Diff(map[string]int{"rejection": 2, "partner": 1, "test_flagged": 1}, got); diff != "" {
 		t.Errorf("the queue after the upgrade (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(effects, effectsAt(current, rounds)); diff != "" {
