@@ -3,6 +3,7 @@
 package stops_test
 
 import (
+	"fmt"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -20,10 +21,19 @@ func TestADocumentToReverseIsReportedUntilItIsReversed(t *testing.T) {
 	restartWith("EDIGW_EXPORT_DIR=" + export)(r)
 	r.apply("subscriptions", "{name: translator, originals: true, folder: {name: translator}}")
 	r.subscribeOperators()
+	awaitFiles := func(want int) {
+		t.Helper()
+		wait.Progress(t, fmt.Sprint("the translator has ", want, " versions"), func() (string, bool) {
+			files, err := filepath.Glob(filepath.Join(export, "translator", "acme", "*"))
+			must(t, err)
+			return fmt.Sprint(files), len(files) == want
+		})
+	}
 	r.send(1)
+	awaitFiles(1) // a version that is replaced before its delivery needs no reversal
 	r.transmit(firstAttempt, strings.Replace(invoice(1), "20261127", "20261126", 1))
 	r.awaitRowsOf(1)
-	r.run("queue", "resolve", r.rows()[0].ID, "--decision", "replace", "--reason", "corrected")
+	r.run("drift", "decide", r.rows()[0].ID, "--decision", "replace", "--reason", "corrected")
 
 	isReported := func(step string) {
 		t.Helper()
@@ -39,9 +49,7 @@ func TestADocumentToReverseIsReportedUntilItIsReversed(t *testing.T) {
 	isReported("after a restart")
 	r.age(40 * day)
 	isReported("after 40 days and a purge")
-	if files, err := filepath.Glob(filepath.Join(export, "translator", "acme", "*")); err != nil || len(files) != 2 {
-		t.Errorf("the translator has %v (%v), want both versions", files, err)
-	}
+	awaitFiles(2)
 
 	var parked api.Page[api.ParkedEvent]
 	r.call(http.MethodGet, "/subscriptions/translator/set-aside", nil, &parked)
