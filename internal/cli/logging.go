@@ -23,7 +23,7 @@ func (a *app) logger(format, level string) *slog.Logger {
 	o := &slog.HandlerOptions{Level: least}
 	handlerFor := func(w io.Writer) slog.Handler {
 		if format == "json" {
-			o.ReplaceAttr = useStringMethod
+			o.ReplaceAttr = describeValue
 			return slog.NewJSONHandler(w, o)
 		}
 		return slog.NewTextHandler(w, o)
@@ -35,14 +35,16 @@ func (a *app) logger(format, level string) *slog.Logger {
 	return slog.New(journalHandler{handlerFor(out), out})
 }
 
-// useStringMethod logs a value that has no JSON form of its own as the text format does. Otherwise a struct without
-// exported fields would appear as {}.
-func useStringMethod(_ []string, attr slog.Attr) slog.Attr {
+// describeValue lets a value that has no JSON form of its own describe itself. Otherwise a struct without exported fields
+// would appear as {}.
+func describeValue(_ []string, attr slog.Attr) slog.Attr {
 	if attr.Value.Kind() != slog.KindAny {
 		return attr
 	}
 	switch value := attr.Value.Any().(type) {
 	case error, json.Marshaler, encoding.TextMarshaler:
+	case interface{ MarshalLog() any }: // logr.Marshaler, which OpenTelemetry uses
+		attr.Value = slog.AnyValue(value.MarshalLog())
 	case fmt.Stringer:
 		attr.Value = slog.StringValue(fmt.Sprint(value)) // Sprint also accepts a nil pointer
 	}
