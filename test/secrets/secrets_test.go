@@ -262,8 +262,9 @@ func (in *installation) addConnections(recipients []string) {
 		{"tryton", fmt.Sprintf(`"url": "%s/500", "database": "north", "user": "north", "password": %q`, in.echo, in.password("tryton"))},
 	} {
 		path := fmt.Sprint("/erp/destinations/", d.kind, i)
-		put(path, `{"kind": %q, "partners": [%q], "settings": {%s}}`, d.kind, recipients[i], d.settings)
-		in.api("POST", path+"/test", "", "")
+		spec := fmt.Sprintf(`{"kind": %q, "partners": [%q], "settings": {%s}}`, d.kind, recipients[i], d.settings)
+		in.api("PUT", path, spec, "")
+		in.api("POST", path+"/test", spec, "") // it logs in, although there is no invoice to deliver
 	}
 	put("/erp/destinations/bearer", `{"kind": "http", "partners": ["acme"], "settings": {"url": %q, "auth": "bearer", "token": "stored:token"},
 		"secret_values": {"stored:token": %q}}`, in.url("erp", 500), in.marker("erp token"))
@@ -477,6 +478,10 @@ func TestNoSecretIsEmittedOrShownToAViewer(t *testing.T) {
 		in.known("an amount", amount)
 	}
 	in.search("the log", in.Log())
+	failed := in.Record("msg", "delivery attempt failed")
+	if task, _ := failed["effect"].(string); task == "" {
+		t.Errorf("the log does not name the task of a failed attempt: %v", failed)
+	}
 	in.search("the metrics", metrics)
 	in.search("the health check", readiness)
 	in.search("the traces", in.traces.String())
