@@ -40,7 +40,7 @@ func TestADocumentToReverseIsReportedUntilItIsReversed(t *testing.T) {
 		wait.Progress(t, "the reversal is counted "+step, func() (string, bool) {
 			rows := r.rows()
 			counted, state := r.counted()
-			return state, counted == 1 && rows[0].Cause == "to_reverse"
+			return state, counted == 1 && len(rows) == 1 && rows[0].Cause == "to_reverse"
 		})
 	}
 	isReported("after the decision")
