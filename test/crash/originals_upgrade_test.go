@@ -49,6 +49,7 @@ func TestReleasesTakeTurnsDeliveringOriginals(t *testing.T) {
 	if out, err := cliCommand(t, t.TempDir(), "database", "migrate", "--database-url", site.url).CombinedOutput(); err != nil {
 		t.Fatalf("migrate: %v\n%s", err, out)
 	}
+	site.apply(t, "{kind: Organisation, id: north, payment_checks: off}") // the invoices bill one delivery, and would be withheld
 	site.subscribeToOriginals(t, p, outbox.Spec{Folder: &outbox.FolderSpec{Name: "in"}})
 	site.countOf(t, `update subscription set failure = 'no destination' returning 1`) // as release 67662624 marks it
 	finishTurn(start(t, site.url, export), stored...)

@@ -113,7 +113,7 @@ func TestServeExitsIfEmbeddedPostgresCannotRestart(t *testing.T) {
 			t.Fatal(err)
 		}
 		gateway.ended(t)
-		_, message, _ := strings.Cut(gateway.said(), "\nedigw: ")
+		_, message, _ := strings.Cut(gateway.said(), `"level":"ERROR","msg":"the gateway is exiting"`)
 		if code := gateway.state.ExitCode(); code != 1 || !strings.Contains(message, "pg_control") || !strings.Contains(message, "edigw database restore") {
 			t.Errorf("got exit code %d, want 1 with the cause and the remedy: %s", code, message)
 		}

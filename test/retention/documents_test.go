@@ -13,7 +13,8 @@ import (
 	"github.com/edigw/edigw/internal/testkit/pdftest"
 )
 
-const buyerGLN = "9520002000019"
+// buyerGLNs has the address of each organisation. The templates state that of checked.
+var buyerGLNs = map[string]string{checked: "9520002000019", unchecked: "9520002000033"}
 
 // formats lists the formats, and the classes of document that each has.
 var formats = []struct {
@@ -140,7 +141,7 @@ func (p *partner) render(format, class string, v purchase) string {
 	}
 	var text strings.Builder
 	check(p.t, p.templates.ExecuteTemplate(&text, format+" "+class, v))
-	return strings.ReplaceAll(text.String(), "\n", "")
+	return strings.ReplaceAll(strings.ReplaceAll(text.String(), buyerGLNs[checked], buyerGLNs[p.organisation]), "\n", "")
 }
 
 // withUNT completes an EDIFACT message.
@@ -151,7 +152,7 @@ func withUNT(segments string) string {
 
 func (p *partner) interchange(reference, segments string) []byte {
 	return fmt.Appendf(nil, "UNB+UNOC:3+%s:ZZ+%s:14+%s:0700+%s++++1'%sUNZ+1+%[4]s'",
-		p.address(), buyerGLN, time.Now().UTC().Format("060102"), reference, withUNT(segments))
+		p.address(), buyerGLNs[p.organisation], time.Now().UTC().Format("060102"), reference, withUNT(segments))
 }
 
 func (p *partner) x12Interchange(segments string) []byte {
@@ -159,7 +160,7 @@ func (p *partner) x12Interchange(segments string) []byte {
 	date := time.Now().UTC().Format("20060102")
 	group := map[string]string{"ST*810": "IN", "ST*850": "PO", "ST*856": "SH"}[segments[:6]]
 	header := fmt.Sprintf("ISA*00*          *00*          *ZZ*%-15s*14*%-15s*%s*0700*U*00401*%09d*0*P*>~",
-		p.address(), buyerGLN, date[2:], p.references)
+		p.address(), buyerGLNs[p.organisation], date[2:], p.references)
 	header += fmt.Sprintf("GS*%s*%s*NORDHANDEL*%s*0700*1*X*004010~", group, p.mark("application sender"), date)
 	return fmt.Appendf(nil, "%s%sSE*%d*0001~GE*1*1~IEA*1*%09d~", header, segments, strings.Count(segments, "~")+1, p.references)
 }

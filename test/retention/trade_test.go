@@ -36,7 +36,7 @@ identifiers: [{qualifier: "14", id: %q}]
 as2: {names: [%[1]s]}
 four_eyes: off
 payment_checks: %[3]s
-`, id, buyerGLN, map[string]string{checked: "on", unchecked: "off"}[id])
+`, id, buyerGLNs[id], map[string]string{checked: "on", unchecked: "off"}[id])
 }
 
 func (p *partner) yaml() string {
