@@ -39,20 +39,19 @@ type durableState struct {
 func (m *Mark) load(ctx context.Context) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	var now time.Time
 	var identity uuid.UUID
-	err := m.conn.QueryRow(ctx, `select identity, clock_timestamp() from database_identity`).Scan(&identity, &now)
+	err := m.conn.QueryRow(ctx, `select identity from database_identity`).Scan(&identity)
 	if err != nil {
 		return fmt.Errorf("read the database ID: %w", err)
 	}
 	saved, err := readCheckpoint(m.file(identity))
 	switch {
-	case err == nil && (m.Alone || now.Sub(saved.MarkedAt) < staleAfter):
+	case err == nil:
 		if err := m.verify(ctx, m.conn, &durableState{checkpoint: saved, identity: identity}); err != nil {
 			return err
 		}
 		return m.adoptUnsaved(ctx)
-	case err != nil && !errors.Is(err, os.ErrNotExist):
+	case !errors.Is(err, os.ErrNotExist):
 		m.Log.Warn("the checkpoint file is unreadable and will be recreated", "file", m.file(identity), "err", err)
 	}
 	others, err := otherCheckpoints(m.Dir, identity)

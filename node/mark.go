@@ -72,9 +72,6 @@ const (
 	defaultInterval = 5 * time.Second
 	writeTimeout    = 5 * time.Second
 	checkTimeout    = 5 * time.Second
-	// staleAfter is the age at which the checkpoint file for a shared database is ignored. It must not exceed
-	// the time for which rows stay in the table node.
-	staleAfter = 90 * 24 * time.Hour
 )
 
 // Open compares the database with the checkpoint of an earlier process, handles any restore that it detects, and writes

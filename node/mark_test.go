@@ -296,10 +296,15 @@ func TestUnreadableCheckpointIsRecreated(t *testing.T) {
 	})
 }
 
-func TestOldCheckpointOfAnEmbeddedDatabaseStaysValid(t *testing.T) {
+func TestOldCheckpointStaysValid(t *testing.T) {
 	t.Parallel()
+	t.Run("embedded", func(t *testing.T) { testOldCheckpointStaysValid(t, true) })
+	t.Run("shared", func(t *testing.T) { testOldCheckpointStaysValid(t, false) })
+}
+
+func testOldCheckpointStaysValid(t *testing.T, alone bool) {
 	w := newRig(t)
-	w.alone = true
+	w.alone = alone
 	w.close(w.open())
 	w.exec(keepMarks)
 	for _, back := range []bool{false, true} {
