@@ -18,13 +18,15 @@ func TestOriginalsAreDatedByTheDatabaseClock(t *testing.T) {
 	t.Parallel()
 	const lag = time.Hour
 	at := time.Now().Add(lag)
-	g, export := newGateway(t, pgtest.NewClock(t, at).URL), t.TempDir()
+	clock := pgtest.NewClock(t, at)
+	g, export := newGateway(t, clock.URL), t.TempDir()
 	g.process = g.program().Serve(t, "--export-dir", export)
 	g.apply("partners", partnersYAML)
 	g.apply("subscriptions", "name: translator\noriginals: true\nfolder: {name: in}\n")
 	g.deliver(invoice("RE1"), http.StatusCreated)
 	var files []string
 	wait.Until(t, "the original arrives", func() bool {
+		clock.Advance(100 * time.Millisecond)                              // the delivery may be postponed until the payment checks have run
 		files, _ = filepath.Glob(filepath.Join(export, "in", "acme", "*")) // the pattern is valid
 		return len(files) > 0
 	})

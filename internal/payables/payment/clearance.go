@@ -33,7 +33,8 @@ func (s *Store) Clearances(ctx context.Context, partner string, ids []uuid.UUID)
 	var off bool
 	var since time.Time
 	if err := s.Pool.QueryRow(ctx, `select $1 = any(`+paymentchecks.Off+`),
-		coalesce(nullif(`+paymentchecks.Since("$1")+`, 'infinity'), 'epoch')`, partner).Scan(&off, &since); err != nil {
+		greatest(nullif(`+paymentchecks.Since("$1")+`, 'infinity'), (select began_at from payment_start), 'epoch')`,
+		partner).Scan(&off, &since); err != nil {
 		return nil, fmt.Errorf("read whether payment checks are on: %w", err)
 	}
 	clearances := make(map[uuid.UUID]outbox.Clearance, len(invoices))
