@@ -89,7 +89,7 @@ func TestReplaceNamesTheDocumentThatItEnds(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	path := r.drift("", monthlyFee(1, 1, 9), monthlyFee(2, 2, 1))
-	ended := say("drift.effect.ended", "3001", "Supplier 01", "acme")
+	ended := say("drift.effect.ended_by_cancellation", "3001", "Supplier 01", "acme")
 	r.shows(r.open(path), ended)
 	r.decide(path, "replace")
 	r.shows(reviewer{r.rig, r.sessionOf(accounts.Approver, 0, 0)}.open(path), ended)
