@@ -28,7 +28,7 @@ func TestADataFolderHasOneToken(t *testing.T) {
 	var last *Server
 	start := func(dir string) string {
 		t.Helper()
-		last = &Server{log: slog.New(slog.DiscardHandler), Admin: &Admin{clock: &clock, accounts: people}, config: Config{DataDir: dir}}
+		last = &Server{log: slog.New(slog.DiscardHandler), Admin: &Admin{clock: &clock, accounts: people}, config: Config{DataDir: dir, LookupEnv: os.LookupEnv}}
 		last.Access.URL, last.Access.Ingress = "http://[::]:8081", "http://127.0.0.1:8080"
 		if err := last.writeLocalAccess(t.Context()); err != nil {
 			t.Fatal(err)
