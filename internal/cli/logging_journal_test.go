@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// journalFile returns a file that stands in for the journal's socket, and the variable by which systemd names it.
+// journalFile returns a substitute for the journal's socket, and the variable by which systemd names it.
 func journalFile(t *testing.T) (*os.File, string) {
 	t.Helper()
 	f, err := os.Create(filepath.Join(t.TempDir(), "journal"))

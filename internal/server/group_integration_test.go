@@ -19,15 +19,15 @@ import (
 // groupGLNs are the addresses of a group's organisations and of its suppliers.
 var groupGLNs = map[string]string{
 	"alpha": "9520007000014", "beta": "9520007000021", "gamma": "9520007000038",
-	"mill": "9520008000013", "dairy": "9520008000020", "farm": "9520008000037",
+	"mill": "9520008000013", "dairy": "9520008000020", "orchard": "9520008000037",
 }
 
-// The mill has a connection to each organisation. The dairy has one connection, and also uses the hub. The farm uses only
+// The mill has a connection to each organisation. The dairy has one connection, and also uses the hub. The orchard uses only
 // the hub. Beta keeps less than the others.
 var groupPartners = map[string]string{
 	"mill-alpha": "", "mill-beta": "", "mill-gamma": "",
 	"dairy-alpha": "speaks_for: [dairy-beta]", "dairy-beta": "",
-	"farm-beta": "", "farm-gamma": "",
+	"orchard-beta": "", "orchard-gamma": "",
 }
 
 var groupOrganisations = map[string]string{
@@ -52,13 +52,13 @@ func newGroup(t *testing.T) *group {
 	g.configs[0].ReceiptLogDays = 90
 	g.archivePromptly()
 	specs := []string{"{kind: Partner, id: hub, organisation: alpha, acknowledge_by: folder, " +
-		"speaks_for: [dairy-alpha, dairy-beta, farm-beta, farm-gamma]}"}
+		"speaks_for: [dairy-alpha, dairy-beta, orchard-beta, orchard-gamma]}"}
 	for id, settings := range groupOrganisations {
 		specs = append(specs, fmt.Sprintf(`{kind: Organisation, id: %s, identifiers: [{qualifier: "14", id: "%s"}], %s}`, id, groupGLNs[id], settings))
 	}
 	for id, settings := range groupPartners {
 		supplier, organisation, _ := strings.Cut(id, "-")
-		if supplier != "farm" {
+		if supplier != "orchard" {
 			settings = "acknowledge_by: folder, " + settings
 		}
 		specs = append(specs, fmt.Sprintf(`{kind: Partner, id: %s, organisation: %s, identifiers: [{qualifier: "14", id: "%s"}], %s}`,
@@ -97,7 +97,7 @@ func (g *group) trade(n int) (requests []exchange) {
 		send("mill-"+id, g.invoice("mill", id, n))
 	}
 	send("dairy-alpha", g.invoice("dairy", "beta", n), g.invoice("dairy", "alpha", n))
-	send("hub", g.invoice("farm", "gamma", n), g.invoice("dairy", "alpha", n+1), g.invoice("farm", "beta", n),
+	send("hub", g.invoice("orchard", "gamma", n), g.invoice("dairy", "alpha", n+1), g.invoice("orchard", "beta", n),
 		g.invoice("dairy", "beta", n+1), g.invoice("dairy", "beta", n))
 	return requests
 }
