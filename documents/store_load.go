@@ -3,7 +3,6 @@ package documents
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -31,11 +30,12 @@ const RowsAtOnce = 2000
 
 // PartnerOf returns the partner that has a document, or ErrNotFound.
 func (s Store) PartnerOf(ctx context.Context, id uuid.UUID) (partner string, err error) {
-	// Only the index document_latest has this condition and order; see pgrows.Seek.
-	err = s.Pool.QueryRow(ctx, `
-		select partner_id from document where octet_length(partner_id) > 0 and document_id between $1 and $1
-		order by document_id nulls first limit 1`, id).Scan(&partner)
-	if errors.Is(err, pgx.ErrNoRows) {
+	// Only the index document_latest has this condition and order; see pgrows.Seek. Without the class, a plan made for a small
+	// table would be an index-only scan of the whole primary key.
+	err = pgrows.Each(ctx, pgrows.Generic(s.Pool), []any{&partner, nil}, func() {}, `
+		select partner_id, class from document where octet_length(partner_id) > 0 and document_id between $1 and $1
+		order by document_id nulls first limit 1`, id)
+	if err == nil && partner == "" {
 		err = ErrNotFound
 	}
 	if err != nil {

@@ -15,6 +15,13 @@ import (
 // One partner has nearly all documents. Its reads must not scan them, whenever their plans were cached.
 func TestReadingADocumentUsesCachedPlansThatTouchOnlyItsRows(t *testing.T) {
 	t.Parallel()
+	t.Run("pages not yet vacuumed", func(t *testing.T) { testCachedPlans(t, "analyze") })
+	t.Run("pages all visible", func(t *testing.T) { testCachedPlans(t, "vacuum analyze") })
+}
+
+// testCachedPlans caches the plans after the given maintenance command has run on tables with one document.
+func testCachedPlans(t *testing.T, maintenance string) {
+	t.Parallel()
 	ctx := t.Context()
 	check := func(err error) {
 		t.Helper()
@@ -22,7 +29,9 @@ func TestReadingADocumentUsesCachedPlansThatTouchOnlyItsRows(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	config, err := pgxpool.ParseConfig(pgtest.WithParameters(pgtest.URL(t), "enable_seqscan=off&jit=off&pool_max_conns=1"))
+	// VACUUM marks a page as all visible only after its commits are flushed.
+	const settings = "enable_seqscan=off&jit=off&synchronous_commit=on&pool_max_conns=1"
+	config, err := pgxpool.ParseConfig(pgtest.WithParameters(pgtest.URL(t), settings))
 	check(err)
 	pool, err := pgxpool.NewWithConfig(ctx, config)
 	check(err)
@@ -82,7 +91,7 @@ func TestReadingADocumentUsesCachedPlansThatTouchOnlyItsRows(t *testing.T) {
 	}
 
 	rare := add("rare", 1)
-	exec(`vacuum analyze document, document_line_pack, document_line_row, document_package`)
+	exec(maintenance + ` document, document_line_pack, document_line_row, document_package`)
 	warmUp(rare)
 	busy := add("busy", 3000)
 	expectCheap("with plans for one document", busy)

@@ -81,7 +81,8 @@ func Find(ctx context.Context, q pgrows.Querier, s Subject) ([]Message, error) {
 			union
 			select linked.id from version, lateral (
 				select unnest(array[supersedes, superseded_by, cancelled_by]) from document
-				where document_id = version.id and octet_length(partner_id) > 0 offset 0) as linked (id)
+				where octet_length(partner_id) > 0 and document_id between version.id and version.id
+				order by document_id nulls first offset 0) as linked (id)
 			where linked.id is not null
 		), decided as (
 			select d.* from version, lateral (select * from document_decision where original_id = version.id offset 0) as d
@@ -95,7 +96,8 @@ func Find(ctx context.Context, q pgrows.Querier, s Subject) ([]Message, error) {
 			select d.partner_id, d.message_id, first.payload_sha256, d.message_index, d.class, d.number, d.function_code, 'post'
 			from version, lateral (
 				select partner_id, message_id, epoch, message_index, class, number, function_code from document
-				where document_id = version.id and octet_length(partner_id) > 0 offset 0) as d, lateral (
+				where octet_length(partner_id) > 0 and document_id between version.id and version.id
+				order by document_id nulls first offset 0) as d, lateral (
 				select payload_sha256 from payloads
 				where partner_id = d.partner_id and message_id = d.message_id and variant_epoch = d.epoch
 				order by delivery_id limit 1) as first
