@@ -42,7 +42,7 @@ func (r Recovery) ResendRequest(ctx context.Context, p *Partner, lostTests bool)
 // resendRequest returns the text that asks a partner to resend its lost messages. An unparsed file under a new transport
 // ID is a new file, so a partner that sends such files is asked for only the listed ones.
 //
-// The request includes later messages, because a power failure can lose the last entries of the receipt log.
+// The request includes later messages, because other gateways, or a failed disk, may have lost more than this log shows.
 func resendRequest(p *Partner, lostTests, sendsFiles bool) string {
 	wanted, listed := "everything", min(len(p.Messages), 100)
 	if sendsFiles {

@@ -3,9 +3,9 @@
 // Outbound messages get a line when they are submitted and before each attempt to send them; see [Submission].
 // Decisions and payment statuses are written with [Log.AppendRecord].
 //
-// Each line is passed to the operating system before the response is sent, and is synced to disk within a second.
-// Killing the process loses no lines; a power failure loses at most the last second of lines. A write error never
-// blocks a response. Files are rotated daily and by size, and the oldest files are deleted when they exceed the age limit or the
+// An acknowledgement's line is on disk before the response is sent; see [Log.Commit]. Other lines are passed to the
+// operating system at once and synced within a second, so only a power failure can lose them. A write error never
+// prevents a response. Files are rotated daily and by size, and the oldest files are deleted when they exceed the age limit or the
 // total size limit.
 package receiptlog
 
@@ -97,7 +97,10 @@ type Log struct {
 
 	lost atomic.Int64 // answers without a line
 
+	written atomic.Int64 // lines so far
+
 	syncing sync.Mutex // taken before mu
+	synced  int64      // lines that are on disk or counted as lost; guarded by syncing
 
 	mu       sync.Mutex
 	file     *os.File
@@ -146,6 +149,18 @@ func (e *Entry) name() (name [24]byte) {
 // Append writes an entry. A failure is counted and logged, not returned.
 func (l *Log) Append(e *Entry) { l.write(e, e.At, new(e.name())) }
 
+// Commit writes the entry of a response that is about to be sent, and returns when it is on disk. Otherwise a power
+// failure could erase every trace of a partner's messages. A repeated response needs no second line. Concurrent calls share
+// one fsync. A failure is recorded as a hole and logged, not returned.
+func (l *Log) Commit(e *Entry, repeated bool) {
+	if !repeated || !l.Repeat(e) {
+		l.Append(e)
+	}
+	if err := l.Sync(); err != nil {
+		l.logFailure(err)
+	}
+}
+
 // write appends v as one line. name, if not nil, is remembered for Repeat.
 func (l *Log) write(v any, at time.Time, name *[24]byte) {
 	line, err := json.Marshal(v)
@@ -158,6 +173,13 @@ func (l *Log) write(v any, at time.Time, name *[24]byte) {
 	l.lost.Add(1)
 	l.mu.Lock()
 	l.miss(at)
+	l.mu.Unlock()
+	l.logFailure(err)
+}
+
+// logFailure logs at most one failure a minute.
+func (l *Log) logFailure(err error) {
+	l.mu.Lock()
 	tell := time.Since(l.told) > again
 	if tell {
 		l.told = time.Now()
@@ -188,6 +210,7 @@ func (l *Log) append(line []byte, at time.Time, name *[24]byte) error {
 		return err
 	}
 	l.size += int64(n)
+	l.written.Add(1)
 	l.unsynced.Widen(at)
 	if name == nil {
 		return nil

@@ -10,15 +10,18 @@ import (
 // Sync returns when the lines so far are on disk, even if another call has begun to sync them. If it fails, they count as
 // lost: a later fsync can succeed without having written them.
 func (l *Log) Sync() error {
+	wanted := l.written.Load()
 	l.syncing.Lock()
 	defer l.syncing.Unlock()
 	l.mu.Lock()
 	l.saveHole()
 	f, lines := l.file, l.unsynced
+	written := l.written.Load()
 	l.mu.Unlock()
-	if f == nil || lines.Answers == 0 {
+	if f == nil || lines.Answers == 0 || l.synced >= wanted {
 		return nil
 	}
+	l.synced = written
 	err := f.Sync()
 	l.mu.Lock()
 	defer l.mu.Unlock()

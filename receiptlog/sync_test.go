@@ -7,6 +7,28 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+func TestCommitReturnsOnlyAfterASync(t *testing.T) {
+	for name, repeated := range map[string]bool{"first response": false, "retry before the first response": true} {
+		l := open(t, t.TempDir())
+		reader, writer, err := os.Pipe() // its fsync fails, which shows that there was one
+		if err != nil {
+			t.Fatal(err)
+		}
+		l.file = writer
+		if repeated {
+			l.Append(entry(1))
+		}
+		l.Commit(entry(1), repeated)
+		if err := reader.Close(); err != nil || l.Lost() != 1 {
+			t.Errorf("%s: %d lines were synced, want 1 (%v)", name, l.Lost(), err)
+		}
+		l.Commit(entry(2), false)
+		if list, _ := all(t, l.Dir, noon, entry(2).At); len(list) != 1 || l.unsynced.Answers != 0 {
+			t.Errorf("%s: the next file has %d entries, of which %d are not on disk", name, len(list), l.unsynced.Answers)
+		}
+	}
+}
+
 func TestAFailedSyncLeavesAHoleAndBeginsANewFile(t *testing.T) {
 	l := open(t, t.TempDir())
 	reader, writer, err := os.Pipe() // it accepts writes, but no fsync

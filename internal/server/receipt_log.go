@@ -45,8 +45,8 @@ func (s *Server) openReceiptLog() (receiveFunc, error) {
 		mark := s.database.mark.Load()
 		e := receiptEntry(g, r, mark.Identity())
 		mark.Acknowledged(e, r.Repeat)
-		if l := s.receipts; l != nil && (!r.Repeat || !l.Repeat(e)) {
-			l.Append(e)
+		if l := s.receipts; l != nil {
+			l.Commit(e, r.Repeat)
 		}
 		s.keeper.Acknowledged(e)
 		return r, nil
