@@ -8,32 +8,65 @@ import (
 	"net/http/httptest"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/platform/httppool"
+	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
-// The server stops answering on its open HTTP/2 connection but accepts new ones, as after the failover of a load balancer.
+// serverWithADeadConnection stops answering on its first HTTP/2 connection but accepts new ones, as after the failover of a
+// load balancer. The context ends when the first request has arrived, in place of a timeout.
+func serverWithADeadConnection(t *testing.T) (context.Context, *httptest.Server) {
+	var first sync.Once
+	var dead string
+	ctx, timeOut := context.WithCancel(t.Context())
+	s := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		first.Do(func() {
+			dead = r.RemoteAddr
+			timeOut()
+			<-r.Context().Done()
+		})
+		if r.RemoteAddr == dead {
+			panic(http.ErrAbortHandler)
+		}
+	}))
+	s.EnableHTTP2 = true
+	s.StartTLS()
+	t.Cleanup(s.Close)
+	return ctx, s
+}
+
+func TestWebhookDeliversAfterItsConnectionHasTimedOut(t *testing.T) {
+	t.Parallel()
+	ctx, s := serverWithADeadConnection(t)
+	guard, err := NewGuard([]string{"127.0.0.1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	secret := NewWebhookSecret()
+	sink, err := (&Webhook{
+		URL: s.URL, Names: []string{"erp"}, Secret: func(string) (string, error) { return secret, nil }, Guard: guard, Now: time.Now,
+		CA: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw})),
+	}).Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sink.Close()
+	batch := []*outbox.Record{record()}
+	if sent, _, err := sink.Send(ctx, batch); sent != 0 || err == nil {
+		t.Fatalf("the first attempt sent %d events: %v", sent, err)
+	}
+	if sent, _, err := sink.Send(t.Context(), batch); sent != 1 || err != nil {
+		t.Errorf("the next attempt sent %d events: %v", sent, err)
+	}
+}
+
 func TestClientsLeaveAConnectionThatHasTimedOut(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"the guard's client", "a partner's client", "a partner's client with connection settings"} {
-		var first sync.Once
-		var dead string
-		ctx, timeOut := context.WithCancel(t.Context())
-		s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			first.Do(func() {
-				dead = r.RemoteAddr
-				timeOut()
-				<-r.Context().Done()
-			})
-			if r.RemoteAddr == dead {
-				panic(http.ErrAbortHandler)
-			}
-		}))
-		s.EnableHTTP2 = true
-		s.StartTLS()
-		t.Cleanup(s.Close)
+		ctx, s := serverWithADeadConnection(t)
 		guard, err := NewGuard([]string{"127.0.0.1"})
 		if err != nil {
 			t.Fatal(err)
