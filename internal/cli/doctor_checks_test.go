@@ -60,6 +60,27 @@ func TestDoctorChecksTheDataDirectoryWithoutCreatingIt(t *testing.T) {
 	}
 }
 
+func TestDoctorFailsForADataDirectoryThatIsNotTheGateways(t *testing.T) {
+	t.Parallel()
+	url := pgtest.URL(t)
+	wrong := []string{t.TempDir(), filepath.Join(t.TempDir(), "absent")}
+	if c, failed := failedDoctorChecks(t, wrong[1], "--database-url", url)["data folder"]; failed {
+		t.Errorf("before the first start: %+v", c)
+	}
+	if _, err := pgtest.Pool(t, url).Exec(t.Context(), `insert into node (node_id, number, token, marked_at)
+		values (gen_random_uuid(), 1, gen_random_uuid(), now())`); err != nil {
+		t.Fatal(err)
+	}
+	for _, dir := range wrong {
+		if c := failedDoctorChecks(t, dir)["database"]; !strings.Contains(c.Text, dir) {
+			t.Errorf("%s without a database: %+v", dir, c)
+		}
+		if c := failedDoctorChecks(t, dir, "--database-url", url)["data folder"]; !strings.Contains(c.Text, dir) {
+			t.Errorf("%s with the database of another gateway: %+v", dir, c)
+		}
+	}
+}
+
 func TestDoctorReportsSubscriptionAndSchemaProblems(t *testing.T) {
 	t.Parallel()
 	url, dir := pgtest.URL(t), t.TempDir()

@@ -31,12 +31,6 @@ func (d *doctor) database(ctx context.Context, running bool) {
 			return
 		}
 		d.Pass("PostgreSQL", "binaries in %s", bin)
-		_, err = os.Stat(client.LocalAccessFile(d.DataDir))
-		neverServed := errors.Is(err, fs.ErrNotExist)
-		if neverServed && !embeddedpg.HasCluster(server.EmbeddedDir(d.DataDir)) {
-			d.Pass("database", "no database in %s yet; `edigw serve` creates it", server.EmbeddedDir(d.DataDir))
-			return
-		}
 	}
 	db, err := server.OpenDatabase(ctx, d.DataDir, d.DatabaseConfig, d.Log)
 	if err != nil {
@@ -122,6 +116,7 @@ func (d *doctor) databaseState(ctx context.Context, db *server.Database) {
 	default:
 		d.Pass("schema", "version %d", have)
 	}
+	d.unusedDataDir(ctx, db.Pool)
 	if d.outbound(ctx, db.Pool) { // while delivery is paused, waiting work is expected
 		d.fileExport(ctx, db.Pool)
 		d.subscriptions(ctx, db.Pool)
@@ -150,6 +145,21 @@ func (d *doctor) databaseState(ctx context.Context, db *server.Database) {
 			"%d partitions needed for the next %d months are missing, including %s", len(missing), journal.Ahead, missing[0])
 	default:
 		d.Pass("partitions", "exist for the next %d months", journal.Ahead)
+	}
+}
+
+// unusedDataDir fails if gateways have used the database, but none has used the data directory. The directory is then
+// probably not the gateway's, so the checks of it say nothing.
+func (d *doctor) unusedDataDir(ctx context.Context, pool *pgxpool.Pool) {
+	if _, err := os.Stat(client.LocalAccessFile(d.DataDir)); !errors.Is(err, fs.ErrNotExist) {
+		return
+	}
+	var used bool
+	if err := pool.QueryRow(ctx, `select exists (select from node)`).Scan(&used); err != nil {
+		d.Fail("data folder", "try again", "%v", err)
+	} else if used {
+		d.Fail("data folder", "set --data-dir to the gateway's data directory; for a new gateway, start `edigw serve` first",
+			"gateways have used this database, but none has used %s", d.DataDir)
 	}
 }
 

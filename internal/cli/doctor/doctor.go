@@ -70,11 +70,14 @@ const minFreeSpace = 2 << 30
 func (d *doctor) dataDir() {
 	dir := d.DataDir
 	st, err := os.Stat(dir)
+	if err == nil && st.IsDir() {
+		_, err = os.ReadDir(dir + "/.") // needs read and execute permission
+	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		d.Pass("data folder", "%s does not exist yet; `edigw serve` creates it", dir)
 	case err != nil:
-		d.Fail("data folder", "give the gateway's user read and execute permission", "%v", err)
+		d.Fail("data folder", "run this command as root or as the gateway's user, who needs read and execute permission", "%v", err)
 		return
 	case !st.IsDir():
 		d.Fail("data folder", "choose another directory with --data-dir", "%s is not a directory", dir)
