@@ -16,25 +16,21 @@ import (
 	"github.com/edigw/edigw/internal/platform/owner"
 )
 
-// account is the operating system user that the server runs as. PostgreSQL refuses to run as root, so root drops to the
-// owner of the server's directory. If that is root, it drops to postgres, or to nobody if that user does not exist. Any
-// other user runs the server itself.
+// account is the operating system user that the server runs as. PostgreSQL refuses to run as root, so root drops to
+// postgres, or to nobody if that user does not exist. Any other user runs the server itself.
 type account struct {
 	name     string
 	uid, gid int
 	drop     bool
-	gateway  owner.User // owns the directory, the lock, the password and the master key
 }
 
-// Owner returns the user whose gateway uses the server in dir: the owner of dir or, until it exists, of its parent.
-func Owner(dir string) owner.User { return owner.Of(dir, filepath.Dir(dir)) }
-
+// accountFor refuses root in another user's directory, where that user could redirect root with a link.
 func accountFor(dir string) (account, error) {
 	if me := owner.Current(); me.UID != 0 {
-		return account{uid: me.UID, gid: me.GID, gateway: me}, nil
+		return account{uid: me.UID, gid: me.GID}, nil
 	}
-	if u := Owner(dir); u.ServedByRoot() {
-		return account{name: u.String(), uid: u.UID, gid: u.GID, drop: true, gateway: u}, nil
+	if u := owner.Of(dir); u.ServedByRoot() {
+		return account{}, fmt.Errorf("the directory belongs to user %s: run this command as that user", u)
 	}
 	for _, name := range []string{"postgres", "nobody"} {
 		u, err := user.Lookup(name)
@@ -69,14 +65,14 @@ func (a account) attributes() *syscall.SysProcAttr {
 // to the gateway's user, and only the contents to the account.
 func (a account) makeHome(dir string) error {
 	mode := os.FileMode(0o700)
-	if a.gateway.UID != a.uid {
+	if a.drop {
 		mode = 0o711
 	}
 	if err := durable.MkdirAll(dir, mode); err != nil {
 		return err
 	}
-	if a.gateway.UID == a.uid {
-		return a.gateway.Give(dir)
+	if !a.drop {
+		return nil
 	}
 	for d := dir; ; d = filepath.Dir(d) {
 		st, err := os.Stat(d)

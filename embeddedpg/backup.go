@@ -52,7 +52,10 @@ func backup(ctx context.Context, dataDir, to string) error {
 	if err := durable.MkdirAll(to, 0o700); err != nil {
 		return err
 	}
-	data := filepath.Join(to, "data")
+	data, err := filepath.Abs(filepath.Join(to, "data"))
+	if err != nil {
+		return err
+	}
 	if err := bin.run(ctx, at, "pg_basebackup", "-D", data, "-X", "stream", "-c", "fast", "--no-password"); err != nil {
 		return err
 	}
@@ -67,13 +70,17 @@ func backup(ctx context.Context, dataDir, to string) error {
 }
 
 // run runs a PostgreSQL client program, connected to the URL at if that is not empty. The password is passed in the
-// environment to keep it out of the process list.
+// environment to keep it out of the process list. Paths in args must be absolute.
 func (b binaries) run(ctx context.Context, at, program string, args ...string) error {
-	path := filepath.Join(b.dir, program)
+	path, err := filepath.Abs(filepath.Join(b.dir, program))
+	if err != nil {
+		return err
+	}
 	if _, err := os.Stat(path); err != nil {
 		return fmt.Errorf("%w: install the client programs of PostgreSQL %d (on Debian, postgresql-client-%d)", err, b.major, b.major)
 	}
 	cmd := exec.CommandContext(ctx, path, args...)
+	cmd.Dir = "/" // the programs fail in a directory that their user cannot enter
 	cmd.Env = append(os.Environ(), "LC_ALL=C")
 	if at != "" {
 		u, err := url.Parse(at)

@@ -110,9 +110,6 @@ func lockWithNote(dir, note string) (*os.File, error) {
 		return nil, errors.Join(&InUseError{Pid: pid, yields: strings.HasPrefix(notes, yieldsLine)}, readErr, f.Close())
 	}
 	if err == nil {
-		err = Owner(dir).Give(f.Name())
-	}
-	if err == nil {
 		err = f.Truncate(0)
 	}
 	if err == nil {

@@ -68,7 +68,7 @@ func (m *move) fresh(ctx context.Context) error {
 	case m.to.major >= 18: // checksums are the default from version 18
 		args = append(args, "--no-data-checksums")
 	}
-	password, err := readSecret(passwordFile(m.dir))
+	password, err := os.ReadFile(passwordFile(m.dir))
 	if err == nil {
 		text := strings.TrimSpace(string(password))
 		if err := m.acct.write(filepath.Join(m.in, "password"), []byte(text+"\n")); err != nil {

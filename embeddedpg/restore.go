@@ -69,7 +69,10 @@ func restore(ctx context.Context, from, dir string, log *slog.Logger, ready func
 
 // verifyBackup checks a backup against its manifest.
 func verifyBackup(ctx context.Context, from string) error {
-	data := filepath.Join(from, "data")
+	data, err := filepath.Abs(filepath.Join(from, "data"))
+	if err != nil {
+		return err
+	}
 	version, err := clusterVersion(data)
 	if err != nil {
 		return err

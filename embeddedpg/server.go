@@ -22,6 +22,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/edigw/edigw/internal/platform/durable"
 )
 
 // User and Database are the role and the database that Start creates.
@@ -285,7 +287,7 @@ func URL(dataDir string) (string, error) {
 
 func connection(dir, socket string) (string, error) {
 	u := url.URL{Scheme: "postgres", User: url.User(User), Path: "/" + Database}
-	password, err := readSecret(passwordFile(dir))
+	password, err := os.ReadFile(passwordFile(dir))
 	switch {
 	case err == nil:
 		u.User = url.UserPassword(User, strings.TrimSpace(string(password)))
@@ -309,7 +311,7 @@ func newPassword(dir string) (string, error) {
 		return "", err
 	}
 	password := hex.EncodeToString(b)
-	return password, writeSecret(passwordFile(dir), []byte(password+"\n"))
+	return password, durable.WriteFile(passwordFile(dir), []byte(password+"\n"))
 }
 
 func signalled(err error) bool {

@@ -47,7 +47,7 @@ func (m *move) change() (kept string, err error) {
 	if kept, err = keptName(m.dir, m.from.major); err != nil {
 		return "", err
 	}
-	if err := writeSecret(readyMark(m.dir), []byte(kept)); err != nil {
+	if err := durable.WriteFile(readyMark(m.dir), []byte(kept)); err != nil {
 		return "", err
 	}
 	m.Hook("complete")

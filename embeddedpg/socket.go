@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+
+	"github.com/edigw/edigw/internal/platform/owner"
 )
 
 // port only names the socket file; nothing listens on TCP.
@@ -32,7 +34,7 @@ func socketPath(dir string) string {
 	if len(run)+len("/.s.PGSQL.")+len(port) <= socketLimit {
 		return run
 	}
-	sum := sha256.Sum256([]byte(dir + "\x00" + strconv.Itoa(Owner(dir).UID)))
+	sum := sha256.Sum256([]byte(dir + "\x00" + strconv.Itoa(owner.Of(dir, filepath.Dir(dir)).UID)))
 	return fmt.Sprintf("/tmp/edigw-%x", sum[:8])
 }
 

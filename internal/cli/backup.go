@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/edigw/edigw/embeddedpg"
@@ -30,15 +31,24 @@ func (c *backupCommand) Run(a *app) error {
 	if c.Every <= 0 {
 		return usage.Errorf("--every must be a positive duration such as 24h, not %s", c.Every)
 	}
+	return a.inBackupDir(c.Dir, true, func(path string) error { return c.backUp(a, path) })
+}
+
+// backUp writes the backup to path, which leads to c.Dir.
+func (c *backupCommand) backUp(a *app, path string) error {
 	if err := a.requireEmbedded(c.DatabaseConfig, errExternalServer); err != nil {
 		return err
 	}
-	m, dir, err := c.create(a)
+	m, dir, err := c.create(a, path)
 	if err != nil {
 		return err
 	}
+	shown := c.Dir
+	if c.Keep != nil {
+		shown = filepath.Join(c.Dir, filepath.Base(dir))
+	}
 	_, err = fmt.Fprintf(a.stdout, "Backed up to %s and verified (schema version %d, %d MB). The backup contains "+
-		"everything acknowledged before %s.\n", dir, m.Schema, m.Bytes>>20, display.Time(m.BegunAt))
+		"everything acknowledged before %s.\n", shown, m.Schema, m.Bytes>>20, display.Time(m.BegunAt))
 	if _, absent := os.Stat(embeddedpg.MasterKeyFile(dir)); absent == nil {
 		a.progress("The backup includes the generated master key; protect it as you would a private key.")
 	}
@@ -46,14 +56,14 @@ func (c *backupCommand) Run(a *app) error {
 }
 
 // create takes the backup and returns its directory.
-func (c *backupCommand) create(a *app) (backup.Metadata, string, error) {
+func (c *backupCommand) create(a *app, path string) (backup.Metadata, string, error) {
 	log := a.logger("text", "warn")
 	if c.Keep != nil {
 		schedule := backup.Schedule{Keep: *c.Keep, Every: c.Every}
-		return backup.CreateScheduled(a.ctx, a.grammar.DataDir, c.Dir, a.programVersion(), schedule, log)
+		return backup.CreateScheduled(a.ctx, a.grammar.DataDir, path, a.programVersion(), schedule, log)
 	}
-	m, err := backup.Create(a.ctx, a.grammar.DataDir, c.Dir, a.programVersion(), log)
-	return m, c.Dir, err
+	m, err := backup.Create(a.ctx, a.grammar.DataDir, path, a.programVersion(), log)
+	return m, path, err
 }
 
 // restoreCommand replaces the embedded PostgreSQL with a backup.
@@ -63,10 +73,15 @@ type restoreCommand struct {
 }
 
 func (c *restoreCommand) Run(a *app) error {
+	return a.inBackupDir(c.Dir, false, func(path string) error { return c.restore(a, path) })
+}
+
+// restore restores the backup at path, which leads to c.Dir.
+func (c *restoreCommand) restore(a *app, path string) error {
 	if err := a.requireEmbedded(c.DatabaseConfig, errExternalServer); err != nil {
 		return err
 	}
-	m, previous, err := backup.Restore(a.ctx, a.grammar.DataDir, c.Dir, a.logger("text", "warn"))
+	m, previous, err := backup.Restore(a.ctx, a.grammar.DataDir, path, a.logger("text", "warn"))
 	if err != nil {
 		return err
 	}

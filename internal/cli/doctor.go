@@ -19,17 +19,20 @@ func (c *doctorCommand) Run(a *app) error {
 	if err := a.known.unreadable; err != nil {
 		return err
 	}
-	unknown := cmp.Or(a.findDatabase(&c.DatabaseConfig), a.findMasterKey(&c.MasterKeyConfig))
 	o := doctor.Options{
-		DatabaseErr:  unknown,
 		ListenConfig: c.ListenConfig, DatabaseConfig: c.DatabaseConfig, MasterKeyConfig: c.MasterKeyConfig,
-		DataDir: a.grammar.DataDir, Version: a.programVersion(), Log: a.logger("text", "warn"), Secrets: a.exposedSecrets(),
+		Version: a.programVersion(), Log: a.logger("text", "warn"), Secrets: a.exposedSecrets(),
 	}
 	for _, s := range a.origins() {
 		if s.Origin == "default" {
 			o.Unset = append(o.Unset, s.Key)
 		}
 	}
+	if err := a.dropPrivileges(); err != nil {
+		return err
+	}
+	o.DataDir = a.grammar.DataDir
+	o.DatabaseErr = cmp.Or(a.findDatabase(&o.DatabaseConfig), a.findMasterKey(&o.MasterKeyConfig))
 	report := doctor.Run(a.ctx, o)
 	return a.printChecks(&report, c.Output)
 }

@@ -71,6 +71,9 @@ func (a *app) openDatabase(c server.DatabaseConfig) (*server.Database, error) {
 
 // requireEmbedded returns external if the gateway's database is not the embedded one.
 func (a *app) requireEmbedded(c server.DatabaseConfig, external error) error {
+	if err := a.dropPrivileges(); err != nil {
+		return err
+	}
 	if use, err := server.ReadDatabaseUse(a.grammar.DataDir); err == nil && use != nil && use.External {
 		return external
 	}
@@ -84,10 +87,13 @@ func (a *app) requireEmbedded(c server.DatabaseConfig, external error) error {
 }
 
 // findDatabase completes c so that it selects the database of the data directory's gateway, or fails. A URL that the user
-// has given is kept.
+// has given is kept. Otherwise it drops root's privileges.
 func (a *app) findDatabase(c *server.DatabaseConfig) error {
 	if a.known.unreadable != nil || c.DatabaseURL != "" {
 		return a.known.unreadable
+	}
+	if err := a.dropPrivileges(); err != nil {
+		return err
 	}
 	dir := a.grammar.DataDir
 	if system := a.root + systemDataDir; a.grammar.dataDirDefault && !exists(dir) && exists(system) {
@@ -129,7 +135,7 @@ func (a *app) findUnrecordedDatabase(c *server.DatabaseConfig) (err error) {
 	dir := a.grammar.DataDir
 	embedded := server.EmbeddedDir(dir)
 	_, running := server.RunningGateway(a.ctx, dir)
-	loaded := exists(a.root + databaseURLCredential.loaded)
+	loaded := a.credentialFile(databaseURLCredential).path == a.root+databaseURLCredential.loaded
 	if running && !loaded && embeddedServerRuns(embedded) {
 		return nil
 	}
@@ -151,6 +157,9 @@ func (a *app) findMasterKey(c *server.MasterKeyConfig) error {
 	if c.MasterKey != "" {
 		return nil
 	}
+	if err := a.dropPrivileges(); err != nil {
+		return err
+	}
 	use, err := server.ReadDatabaseUse(a.grammar.DataDir)
 	if err != nil || use != nil && !a.isCredential(masterKeyCredential, use.MasterKeyFile) {
 		return err
@@ -168,21 +177,37 @@ func (a *app) readCredential(c credential) (string, error) {
 	if dir, err := filepath.Abs(a.grammar.DataDir); err != nil || dir != a.root+systemDataDir {
 		return "", err
 	}
-	file := a.root + c.loaded
-	if !exists(file) {
-		file = a.root + c.source
-	}
-	text, err := os.ReadFile(file)
-	value := strings.TrimRight(string(text), "\r\n")
+	file := a.credentialFile(c)
+	value := strings.TrimRight(string(file.text), "\r\n")
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case errors.Is(file.err, fs.ErrNotExist):
 		return "", nil
-	case err != nil:
-		return "", usage.Errorf("read the service's credential: %w; run this command as root, or set %s", err, c.variable)
+	case file.err != nil:
+		return "", usage.Errorf("read the service's credential: %w; run this command as root, or set %s", file.err, c.variable)
 	case strings.TrimSpace(value) == "":
-		return "", usage.Errorf("%s is empty: write the value to the file, or set %s", file, c.variable)
+		return "", usage.Errorf("%s is empty: write the value to the file, or set %s", file.path, c.variable)
 	}
 	return value, nil
+}
+
+// credentialFile is the result of reading a credential.
+type credentialFile struct {
+	path string
+	text []byte
+	err  error
+}
+
+// credentialFile reads the service's copy of a credential if there is one, and otherwise its source.
+func (a *app) credentialFile(c credential) credentialFile {
+	if file, ok := a.credentials[c]; ok {
+		return file
+	}
+	file := credentialFile{path: a.root + c.loaded}
+	if !exists(file.path) {
+		file.path = a.root + c.source
+	}
+	file.text, file.err = os.ReadFile(file.path)
+	return file
 }
 
 func exists(path string) bool {

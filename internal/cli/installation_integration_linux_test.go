@@ -3,11 +3,14 @@
 package cli
 
 import (
+	"context"
 	"encoding/base64"
 	"errors"
 	"io/fs"
 	"log/slog"
+	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -23,6 +26,51 @@ import (
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/pgtest"
 )
+
+// machineVariable makes the test binary run one command on the machine with that root.
+const machineVariable = "TEST_MACHINE_ROOT"
+
+func TestMain(m *testing.M) {
+	if root, ok := os.LookupEnv(machineVariable); ok {
+		a := &app{ctx: context.Background(), stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, env: os.LookupEnv, root: root}
+		os.Exit(a.execute(os.Args[1:]))
+	}
+	m.Run()
+}
+
+// newServiceMachine returns a machine whose data directory belongs to another user, if the test runs as root. Its commands
+// run in processes of their own, because they drop their privileges, and in a directory that only the administrator can enter.
+func newServiceMachine(t *testing.T, service owner.User) machine {
+	t.Helper()
+	m := newMachine(t)
+	m.check(errors.Join(os.Chmod(m.data, 0o700), os.Mkdir(m.root+"/root", 0o700)))
+	if service.ServedByRoot() {
+		m.check(os.Chown(m.data, service.UID, service.GID))
+	}
+	m.process = func(args ...string) ran {
+		self, err := os.Executable()
+		m.check(err)
+		var out, stderr strings.Builder
+		cmd := exec.Command(self, args...)
+		cmd.Dir, cmd.Stdout, cmd.Stderr = m.root+"/root", &out, &stderr
+		cmd.Env = []string{machineVariable + "=" + m.root, "EDIGW_DATA_DIR=" + m.data, "PWD=" + cmd.Dir, "PATH=" + os.Getenv("PATH")}
+		if bin, ok := os.LookupEnv("EDIGW_PG_BIN"); ok {
+			cmd.Env = append(cmd.Env, "EDIGW_PG_BIN="+bin)
+		}
+		if err := cmd.Run(); cmd.ProcessState == nil {
+			m.Fatal(err)
+		}
+		return ran{cmd.ProcessState.ExitCode(), out.String(), stderr.String()}
+	}
+	return m
+}
+
+// give makes the service's user the owner of a file or link.
+func (m machine) give(path string) {
+	m.Helper()
+	u := owner.Of(m.data)
+	m.check(os.Lchown(path, u.UID, u.GID))
+}
 
 // serve starts the gateway as the owner of the data directory, as systemd does.
 func (m machine) serve(env ...string) *site.Gateway {
@@ -67,9 +115,7 @@ func (m machine) seesDatabase(want bool, args ...string) {
 
 func TestRootAdministersTheServicesEmbeddedDatabase(t *testing.T) {
 	t.Parallel()
-	m := newMachine(t)
-	m.check(os.Chmod(m.data, 0o700))
-	m.check(owner.User{UID: nobody, GID: nobody}.Give(m.data))
+	m := newServiceMachine(t, owner.User{UID: nobody, GID: nobody})
 	m.write(databaseURLCredential.source, "postgres:///unused?host="+m.root, 0o600) // the service does not load it
 	backups := m.root + "/var/backups/edigw"
 
@@ -84,14 +130,16 @@ func TestRootAdministersTheServicesEmbeddedDatabase(t *testing.T) {
 	m.expect(m.run("access", "users", "add", "before", "--role", "viewer"), exitOK, "")
 	m.expect(m.run("database", "backup", "--keep", "1", backups), exitOK, "verified")
 	m.expect(m.run("access", "users", "add", "after", "--role", "viewer"), exitOK, "")
+	m.expect(m.run("database", "backup", "nightly"), exitOK, "Backed up to nightly and")
 	g.Stop(t)
 
+	m.expect(m.run("database", "restore", "nightly"), exitOK, "Restored from nightly.")
 	m.expect(m.run("database", "migrate", "--check-rollback"), exitOK, "")
 	if os.Geteuid() == 0 {
 		m.expect(m.run("serve"), exitUsage, "systemctl start edigw")
 	}
 	m.expect(m.run("database", "restore", backups+"/latest"), exitOK, "Restored")
-	m.expectOwner(m.data, backups)
+	m.expectOwner(m.data, backups, m.root+"/root/nightly")
 	m.expect(m.run("database", "backup", "--keep", "1", backups), exitOK, "verified")
 	if kept, _ := filepath.Glob(backups + "/*Z"); len(kept) != 1 {
 		t.Errorf("the restored database did not continue the series: %v", kept)
@@ -103,14 +151,43 @@ func TestRootAdministersTheServicesEmbeddedDatabase(t *testing.T) {
 	}
 }
 
+func TestRootFollowsNoLinkOfTheServicesUser(t *testing.T) {
+	t.Parallel()
+	m := newServiceMachine(t, owner.User{UID: nobody, GID: nobody})
+	private := m.root + "/private"
+	m.write("/private/record", `{"external": true}`, 0o600)
+	m.check(os.Mkdir(private+"/empty", 0o700))
+	m.deny(private, 0) // root alone can still enter it
+	for link, target := range map[string]string{"database.json": "record", "folder": "record", "postgres": "empty", "backups": "empty"} {
+		m.check(os.Symlink(private+"/"+target, m.data+"/"+link))
+		m.give(m.data + "/" + link)
+	}
+	commands := [][]string{{"database", "backup", m.data + "/backups"}, {"database", "backup", "--keep", "1", m.data + "/backups/series"},
+		{"database", "restore", "b"}}
+	for _, args := range append(commands, databaseCommands...) {
+		m.expect(m.run(args...), exitUsage, "database.json: permission denied")
+	}
+	m.expect(m.run("doctor", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0"), exitFindings, "database.json: permission denied")
+	m.check(os.Chmod(private, 0o700))
+	if left, err := os.ReadDir(private + "/empty"); err != nil || len(left) > 0 || owner.Of(private+"/empty") != owner.Current() {
+		t.Errorf("the links' target belongs to %s, and contains %v (%v)", owner.Of(private+"/empty"), left, err)
+	}
+}
+
 func TestCommandsUseTheServicesCredentials(t *testing.T) {
 	t.Parallel()
-	m := newMachine(t)
+	database := pgtest.URL(t)
+	parsed, err := url.Parse(database)
+	if err != nil {
+		t.Fatal(err)
+	}
+	m := newServiceMachine(t, owner.Of(parsed.Query().Get("host"))) // only that user can enter the socket's directory
 	key := base64.StdEncoding.EncodeToString([]byte("0123456789abcdefghijklmnopqrstuv"))
 	var env []string
-	for c, value := range map[credential]string{databaseURLCredential: pgtest.URL(t), masterKeyCredential: key} {
+	for c, value := range map[credential]string{databaseURLCredential: database, masterKeyCredential: key} {
 		m.write(c.source, value+"\n", 0o600)
 		m.write(c.loaded, value+"\n", 0o400)
+		m.give(m.root + c.loaded)
 		env = append(env, c.variable+"="+m.root+c.loaded)
 	}
 	useTheDatabase := func(label string) {

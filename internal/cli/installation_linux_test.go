@@ -16,6 +16,7 @@ import (
 type machine struct {
 	*testing.T
 	root, data string
+	process    func(args ...string) ran // if set, it runs the commands
 }
 
 const nobody = 65534
@@ -23,7 +24,7 @@ const nobody = 65534
 func newMachine(t *testing.T) machine {
 	t.Helper()
 	root, err := os.MkdirTemp("", "machine-") // unlike t.TempDir, short enough for a socket
-	m := machine{t, root, root + systemDataDir}
+	m := machine{T: t, root: root, data: root + systemDataDir}
 	m.check(err)
 	t.Cleanup(func() { m.check(os.RemoveAll(root)) })
 	m.check(os.Chmod(root, 0o755))
@@ -48,7 +49,12 @@ func (m machine) write(path, text string, mode os.FileMode) {
 }
 
 // run runs a command as the administrator, who has none of the service's environment.
-func (m machine) run(args ...string) ran { return m.runWith(nil, args...) }
+func (m machine) run(args ...string) ran {
+	if m.process != nil {
+		return m.process(args...)
+	}
+	return m.runWith(nil, args...)
+}
 
 func (m machine) runWith(env []string, args ...string) ran {
 	var out, stderr bytes.Buffer
@@ -169,6 +175,16 @@ func TestContainerSecretOfMode0444IsNotExposed(t *testing.T) {
 		m.write(c.marker, "", 0o644)
 		m.write(c.file, "postgres://db.example/edigw", c.mode)
 		m.expect(m.runWith([]string{"EDIGW_DATABASE_URL_FILE=" + m.root + c.file}, "system", "config", "check"), c.want, "")
+	}
+}
+
+func TestDoctorFailsForAnUnreadableDataDirectory(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []os.FileMode{0, 0o111, 0o444} {
+		m := newMachine(t)
+		m.deny(m.data, mode)
+		r := m.runUnprivileged("doctor", "--listen", "127.0.0.1:0", "--ops-listen", "127.0.0.1:0", "--database-url", "postgres:///?host="+m.root)
+		m.expect(r, exitFindings, "FAIL  data folder")
 	}
 }
 

@@ -53,6 +53,7 @@ type keyRef struct {
 
 // with opens the key store and calls do.
 func (f keyFlags) with(a *app, do func(s *keys.Store) error) (err error) {
+	exposed := a.exposedSecrets() // while the command has root's privileges
 	if err := cmp.Or(a.findDatabase(&f.DatabaseConfig), a.findMasterKey(&f.MasterKeyConfig)); err != nil {
 		return err
 	}
@@ -68,7 +69,7 @@ func (f keyFlags) with(a *app, do func(s *keys.Store) error) (err error) {
 	if err := db.CheckSchema(a.ctx); err != nil {
 		return err
 	}
-	for _, e := range a.exposedSecrets() {
+	for _, e := range exposed {
 		a.progress("warning: %s", e)
 	}
 	return do(&keys.Store{Pool: db.Pool, Master: master})
@@ -77,8 +78,8 @@ func (f keyFlags) with(a *app, do func(s *keys.Store) error) (err error) {
 // act runs do and writes the audit entry in one transaction.
 func (f keyFlags) act(a *app, action, organisation, label string,
 	do func(ctx context.Context, s *keys.Store, tx pgx.Tx, by string) (detail any, err error)) error {
+	by := currentUser() // before root becomes the gateway's user
 	return f.with(a, func(s *keys.Store) error {
-		by := currentUser()
 		return pgx.BeginFunc(a.ctx, s.Pool, func(tx pgx.Tx) error {
 			detail, err := do(a.ctx, s, tx, by)
 			if err != nil {

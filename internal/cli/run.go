@@ -31,6 +31,8 @@ type app struct {
 	known   *settings       // environment and file
 	root    string          // prefix of the system's paths, such as /etc/edigw; set only by tests
 	exitLog *slog.Logger    // if set, it gets the command's error instead of stderr
+
+	credentials map[credential]credentialFile // as root read them before it dropped its privileges
 }
 
 // Exit codes.

@@ -73,10 +73,23 @@ func isDiskFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
+// GatewayUser returns the user who runs the gateway of a data directory: the owner of the gateway's files or, without them,
+// of the directory. It follows no link in the directory, since a link to a file of root is not root's.
+func GatewayUser(dataDir string) owner.User {
+	u := owner.Of(dataDir)
+	if info, err := os.Lstat(dataDirIDFile(dataDir)); err == nil {
+		u = owner.OfFile(info)
+	}
+	if info, err := os.Lstat(EmbeddedDir(dataDir)); err == nil && u.UID == 0 {
+		u = owner.OfFile(info)
+	}
+	return u
+}
+
 // CheckDataDir refuses a data directory that this user cannot use or would spoil for its owner, and a silent change from
 // an external database to a new, empty one.
 func (c *Config) CheckDataDir() error {
-	if u := owner.Of(dataDirIDFile(c.DataDir), c.DataDir); u.ServedByRoot() {
+	if u := GatewayUser(c.DataDir); u.ServedByRoot() {
 		return usage.Errorf("the data directory %s belongs to user %s, who could not use files that root creates there: "+
 			"run the gateway as that user (under systemd, with `systemctl start edigw`), or choose another --data-dir", c.DataDir, u)
 	}

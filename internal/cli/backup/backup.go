@@ -46,7 +46,7 @@ func (m Metadata) RecoveryPoint() string {
 const metadataFile = "backup.json"
 
 // Create copies the database of dataDir to dir and verifies the copy. The gateway may be running. If it is not, and
-// starts meanwhile, Create fails with [ErrGatewayStarting]. The backup belongs to the gateway's user.
+// starts meanwhile, Create fails with [ErrGatewayStarting].
 func Create(ctx context.Context, dataDir, dir, version string, log *slog.Logger) (m Metadata, err error) {
 	db, err := server.BorrowDatabase(ctx, dataDir, log)
 	if err != nil {
@@ -100,10 +100,7 @@ func copyDatabase(ctx context.Context, db *server.Database, home, dir, version s
 	if m.Bytes, err = bytesIn(filepath.Join(dir, "data")); err != nil {
 		return m, err
 	}
-	if err := server.WritePrivateJSON(filepath.Join(dir, metadataFile), m); err != nil {
-		return m, err
-	}
-	return m, embeddedpg.Owner(home).GiveAll(dir)
+	return m, server.WritePrivateJSON(filepath.Join(dir, metadataFile), m)
 }
 
 func databaseTime(ctx context.Context, db *server.Database) (now time.Time, err error) {

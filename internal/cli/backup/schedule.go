@@ -15,8 +15,6 @@ import (
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/platform/backupstate"
 	"github.com/edigw/edigw/internal/platform/durable"
-	"github.com/edigw/edigw/internal/platform/owner"
-	"github.com/edigw/edigw/internal/server"
 )
 
 // Schedule describes a series of backups in one directory.
@@ -42,7 +40,7 @@ func CreateScheduled(ctx context.Context, dataDir, dir, version string, s Schedu
 	state.Begin(time.Now(), s.Every)
 	// The attempt is recorded first, in case it is killed. Even on a full disk, the backup itself goes ahead.
 	_ = state.Write(dataDir)
-	path, err = addToSeries(dir, s.Keep, embeddedpg.Owner(server.EmbeddedDir(dataDir)), time.Now(), func(draft string) (err error) {
+	path, err = addToSeries(dir, s.Keep, time.Now(), func(draft string) (err error) {
 		m, err = Create(ctx, dataDir, draft, version, log)
 		return err
 	})
@@ -54,8 +52,8 @@ func CreateScheduled(ctx context.Context, dataDir, dir, version string, s Schedu
 }
 
 // addToSeries calls create to write a backup, gives it its name, and deletes all but the newest keep backups.
-func addToSeries(dir string, keep int, user owner.User, now time.Time, create func(draft string) error) (path string, err error) {
-	lock, err := lockSeries(dir, user)
+func addToSeries(dir string, keep int, now time.Time, create func(draft string) error) (path string, err error) {
+	lock, err := lockSeries(dir)
 	if err != nil {
 		return "", err
 	}
@@ -90,18 +88,13 @@ func addToSeries(dir string, keep int, user owner.User, now time.Time, create fu
 	return filepath.Join(dir, name), nil
 }
 
-// lockSeries creates dir for user if necessary, and locks it.
-func lockSeries(dir string, user owner.User) (*os.File, error) {
-	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
-		if err := durable.MkdirAll(filepath.Dir(filepath.Clean(dir)), 0o755); err != nil {
-			return nil, err
-		}
-		if err := durable.MkdirAll(dir, 0o700); err != nil {
-			return nil, err
-		}
-		if err := user.GiveAll(dir); err != nil {
-			return nil, err
-		}
+// lockSeries creates dir if necessary, and locks it.
+func lockSeries(dir string) (*os.File, error) {
+	if err := durable.MkdirAll(filepath.Dir(filepath.Clean(dir)), 0o755); err != nil {
+		return nil, err
+	}
+	if err := durable.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
 	}
 	f, err := os.Open(dir)
 	if err != nil {

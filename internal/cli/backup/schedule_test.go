@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/platform/backupstate"
-	"github.com/edigw/edigw/internal/platform/owner"
 )
 
 func writeBackup(dir string) error { return writeBackupOf("the gateway's", dir) }
@@ -52,7 +51,7 @@ func TestSeriesKeepsTheNewestBackups(t *testing.T) {
 		{"a clock that went back", 1, writeBackup, "2027-01-01T020000Z 2027-01-08T020001Z", "2027-01-01T020000Z"},
 		{"the night after", 2, writeBackup, "2027-01-01T020000Z 2027-01-02T020000Z", "2027-01-02T020000Z"},
 	} {
-		_, err := addToSeries(dir, 2, owner.Current(), time.Date(2027, 1, step.day, 2, 0, 0, 0, time.UTC), step.create)
+		_, err := addToSeries(dir, 2, time.Date(2027, 1, step.day, 2, 0, 0, 0, time.UTC), step.create)
 		if (err != nil) != (step.day == 7) {
 			t.Fatalf("%s: %v", step.name, err)
 		}
@@ -69,7 +68,7 @@ func TestSeriesKeepsTheBackupsOfAnotherDatabase(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, day := range []int{4, 5, 6} {
-		if _, err := addToSeries(dir, 1, owner.Current(), time.Date(2027, 1, day, 2, 0, 0, 0, time.UTC), writeBackup); err != nil {
+		if _, err := addToSeries(dir, 1, time.Date(2027, 1, day, 2, 0, 0, 0, time.UTC), writeBackup); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -84,7 +83,7 @@ func TestSeriesContinuesAfterItsLinkWasCopiedAsADirectory(t *testing.T) {
 	if err := errors.Join(writeBackup(dir+"/2027-01-04T020000Z"), writeBackup(dir+"/"+latest)); err != nil {
 		t.Fatal(err)
 	}
-	_, err := addToSeries(dir, 1, owner.Current(), time.Date(2027, 1, 5, 2, 0, 0, 0, time.UTC), writeBackup)
+	_, err := addToSeries(dir, 1, time.Date(2027, 1, 5, 2, 0, 0, 0, time.UTC), writeBackup)
 	got, link := contents(dir)
 	if err != nil || got != "2027-01-05T020000Z latest latest.before-2027-01-05T020000Z" || link != "2027-01-05T020000Z" {
 		t.Errorf("got %s, with latest at %q: %v", got, link, err)
@@ -94,8 +93,8 @@ func TestSeriesContinuesAfterItsLinkWasCopiedAsADirectory(t *testing.T) {
 func TestSeriesTakesOneBackupAtATime(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	_, err := addToSeries(dir, 1, owner.Current(), time.Now(), func(draft string) error {
-		if _, err := addToSeries(dir, 1, owner.Current(), time.Now(), writeBackup); err == nil {
+	_, err := addToSeries(dir, 1, time.Now(), func(draft string) error {
+		if _, err := addToSeries(dir, 1, time.Now(), writeBackup); err == nil {
 			t.Error("a second backup ran during the first")
 		}
 		return writeBackup(draft)

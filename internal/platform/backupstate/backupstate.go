@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/platform/durable"
-	"github.com/edigw/edigw/internal/platform/owner"
 )
 
 // State describes the latest scheduled backup. It is zero if there has never been one.
@@ -67,14 +66,11 @@ func Read(dataDir string) (s State, err error) {
 	return s, nil
 }
 
-// Write stores the state in a data directory, in a file that the directory's owner can read.
+// Write stores the state in a data directory.
 func (s State) Write(dataDir string) error {
 	text, err := json.Marshal(s)
 	if err != nil {
 		return err
 	}
-	if err := durable.WriteFile(file(dataDir), append(text, '\n')); err != nil {
-		return err
-	}
-	return owner.Of(dataDir).Give(file(dataDir))
+	return durable.WriteFile(file(dataDir), append(text, '\n'))
 }

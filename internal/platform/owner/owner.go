@@ -1,13 +1,11 @@
-// Package owner tells whom a file belongs to, so that root can act for the user who runs the gateway.
+// Package owner tells whom a file belongs to, and lets root act as the user who runs the gateway.
 package owner
 
 import (
-	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/user"
-	"path/filepath"
-	"slices"
 	"strconv"
 	"syscall"
 )
@@ -22,11 +20,16 @@ func Current() User { return User{os.Geteuid(), os.Getegid()} }
 func Of(paths ...string) User {
 	for _, path := range paths {
 		if info, err := os.Stat(path); err == nil {
-			st := info.Sys().(*syscall.Stat_t)
-			return User{int(st.Uid), int(st.Gid)}
+			return OfFile(info)
 		}
 	}
 	return Current()
+}
+
+// OfFile returns the owner of a file.
+func OfFile(info fs.FileInfo) User {
+	st := info.Sys().(*syscall.Stat_t)
+	return User{int(st.Uid), int(st.Gid)}
 }
 
 // String returns the user's name, or the ID if the user has no name.
@@ -41,48 +44,41 @@ func (u User) String() string {
 // ServedByRoot reports whether this process is root and u is another user.
 func (u User) ServedByRoot() bool { return os.Geteuid() == 0 && u.UID != 0 }
 
-// Give makes u the owner of a file that root has created for u. It does nothing unless [User.ServedByRoot].
-func (u User) Give(path string) error {
-	if !u.ServedByRoot() {
-		return nil
+// Become makes the whole process run as u, irreversibly. It requires root.
+func (u User) Become() error {
+	groups, err := u.groups()
+	if err == nil {
+		err = syscall.Setgroups(groups)
 	}
-	return os.Lchown(path, u.UID, u.GID)
-}
-
-// GiveAll is like [User.Give] for a directory and its contents. It follows no symbolic link, not even one that u puts in
-// the directory's place meanwhile. Where the file system refuses, as NFS with root_squash does, the owners stay.
-func (u User) GiveAll(dir string) (err error) {
-	if !u.ServedByRoot() {
-		return nil
+	if err == nil {
+		err = syscall.Setgid(groups[0])
 	}
-	root, err := os.OpenRoot(dir)
+	if err == nil {
+		err = syscall.Setuid(u.UID)
+	}
 	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, root.Close()) }()
-	opened, err := root.Stat(".")
-	if err != nil {
-		return err
-	}
-	if named, err := os.Lstat(filepath.Clean(dir)); err != nil || !os.SameFile(opened, named) {
-		return err
-	}
-	var paths []string
-	err = fs.WalkDir(root.FS(), ".", func(path string, _ fs.DirEntry, err error) error {
-		paths = append(paths, path)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	for _, path := range slices.Backward(paths) { // u gets a directory only after its contents
-		err := root.Lchown(path, u.UID, u.GID)
-		if errors.Is(err, syscall.EPERM) || errors.Is(err, errors.ErrUnsupported) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
+		return fmt.Errorf("change to user %s: %w; run this command as that user", u, err)
 	}
 	return nil
+}
+
+// groups returns u's groups in the user database, the primary one first. A user without an entry has only u.GID.
+func (u User) groups() ([]int, error) {
+	known, err := user.LookupId(strconv.Itoa(u.UID))
+	if err != nil {
+		return []int{u.GID}, nil
+	}
+	ids, err := known.GroupIds()
+	if err != nil {
+		return nil, err
+	}
+	var groups []int
+	for _, id := range append([]string{known.Gid}, ids...) {
+		gid, err := strconv.Atoi(id)
+		if err != nil {
+			return nil, err
+		}
+		groups = append(groups, gid)
+	}
+	return groups, nil
 }
