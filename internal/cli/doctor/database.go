@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/embeddedpg"
@@ -16,6 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
+	"github.com/edigw/edigw/node"
 )
 
 // database checks the configured database, which must be the gateway's if one is running.
@@ -154,10 +156,10 @@ func (d *doctor) unusedDataDir(ctx context.Context, pool *pgxpool.Pool) {
 	if _, err := os.Stat(client.LocalAccessFile(d.DataDir)); !errors.Is(err, fs.ErrNotExist) {
 		return
 	}
-	var used bool
-	if err := pool.QueryRow(ctx, `select exists (select from node)`).Scan(&used); err != nil {
+	observer := node.Recovery{Pool: pool, Now: time.Now, Node: func() uuid.UUID { return uuid.Nil }}
+	if history, err := observer.Report(ctx, nil); err != nil {
 		d.Fail("data folder", "try again", "%v", err)
-	} else if used {
+	} else if len(history.Others) > 0 {
 		d.Fail("data folder", "set --data-dir to the gateway's data directory; for a new gateway, start `edigw serve` first",
 			"gateways have used this database, but none has used %s", d.DataDir)
 	}
