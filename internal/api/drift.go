@@ -2,6 +2,7 @@ package api
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -10,12 +11,29 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/inbound/later"
 )
 
 // Assignment assigns a drift alert to a user.
 type Assignment struct {
 	Person string `json:"person"` // The user to assign the alert to. Pass an empty string to unassign the alert
+}
+
+// PaymentDetailsChange is one set of new payment details in a held payload.
+type PaymentDetailsChange struct {
+	Details string   `json:"payment_details"`
+	Count   int      `json:"count"`   // The number of invoices that state them
+	Numbers []string `json:"numbers"` // The numbers of the first of those invoices
+}
+
+// Invoices names the invoices that state the details.
+func (c PaymentDetailsChange) Invoices() string {
+	numbers := strings.Join(c.Numbers, ", ")
+	if c.Count > len(c.Numbers) {
+		return locale.Say("drift.pay_to_more", numbers, c.Count-len(c.Numbers))
+	}
+	return numbers
 }
 
 // NewDecision is a decision on a drift alert.
@@ -118,10 +136,12 @@ type DriftDetail struct {
 	// The users who can decide the alert. Shown to operators and higher roles while the alert is undecided
 	Assignees []string `json:"assignees,omitempty"`
 
-	// For a payment change, where the changed invoices ask for their money to be sent. Absent if they differ in that,
-	// or if the user may not view payloads
+	// For a payment change, the new details to which the invoices ask for their money to be sent, separated by semicolons.
+	// Absent if the user may not view payloads
 	PaymentDetails string `json:"payment_details,omitempty"`
-	Confirmation   string `json:"confirmation,omitempty"` // How the proposer confirmed the payment details
+	// Each of those details with its invoices. The details with the fewest invoices come first
+	PaymentChanges []PaymentDetailsChange `json:"payment_changes,omitempty"`
+	Confirmation   string                 `json:"confirmation,omitempty"` // How the proposer confirmed the payment details
 
 	// The remaining fields are for the console.
 

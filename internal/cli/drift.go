@@ -167,6 +167,10 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	if in := d.Interchanges; in != nil && in.Differing > 1 {
 		several = fmt.Sprintf("%d of %d that differ; select another with --interchange", in.Compared, in.Differing)
 	}
+	var payees []string
+	for _, c := range d.PaymentChanges {
+		payees = append(payees, fmt.Sprintf("%s (%s)", c.Details, c.Invoices()))
+	}
 	decided, closed := "decided", d.Reason
 	if d.Undecided() { // only some of its messages or payloads have been decided
 		decided, closed = "last partial decision", ""
@@ -174,7 +178,7 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	for _, line := range []struct{ title, text string }{{"assigned to", d.Assignee}, {"suggested setting", d.Proposal},
 		{"awaiting approval", proposed}, {decided, decisionText(d.Decided)}, {"closed", closed}, {"interchange",
 			several}, {"note", d.Note},
-		{"recommended", recommended}, {"warning", warning}, {"bank details", d.PaymentDetails}, {"confirmation", d.Confirmation}} {
+		{"recommended", recommended}, {"warning", warning}, {"bank details", strings.Join(payees, "; ")}, {"confirmation", d.Confirmation}} {
 		if line.text == "" {
 			continue
 		}

@@ -173,3 +173,25 @@ func TestVerdictNamesADocumentWhoseAmountContainsItsType(t *testing.T) {
 		t.Errorf("verdict: %s", got)
 	}
 }
+
+func TestDecliningARowThatAColleagueHasApprovedShowsTheDecision(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	for n := range 2 {
+		r.resendWithAccount(n, newAccount)
+	}
+	row := r.onlyRow()
+	r.send(r.open(link(row.Page, "decision", "replace")), link("/queue/resolve", "problem", row.ID), "confirmation", "By phone")
+	row = r.onlyRow()
+	approver := reviewer{r.rig, r.sessionOf(accounts.Approver, 0, 0)}
+	page, answer := approver.open(row.Page), link("/queue/resolve", "problem", row.ID)
+	approver.send(page, answer, "decision", api.ActionApprove)
+
+	late := approver.send(page, answer, "decision", api.Decline, "note", "This is fraud")
+	if late.Status != http.StatusConflict {
+		t.Errorf("status %d", late.Status)
+	}
+	approver.shows(late, say("queue.already_decided", wordOf("drift.decision", "replace"),
+		r.One(`select min(who) from audit_entry where action = 'drift.proposed'`)))
+	r.wantCount("document where revision = 2", 2)
+}

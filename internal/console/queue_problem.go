@@ -157,7 +157,9 @@ func (v *visit) resolveProblem() (err error) {
 	if p.Result, err = resolveStep(v, p.Asked); err != nil {
 		return err
 	}
-	p.Result.Add(earlier)
+	if p.Result.Add(earlier); p.Result.Examined == 0 {
+		return v.refuseEndedRow()
+	}
 	if p.Result.Next == "" {
 		trail, _ := parseTrail(p.Trail) // without one, the whole queue
 		return v.done(trail.List(), strings.Join(p.Result.Effects(), " "))
@@ -165,4 +167,17 @@ func (v *visit) resolveProblem() (err error) {
 	p.Total, _ = strconv.Atoi(v.field("total")) // it only scales the progress bar
 	p.Total = max(p.Total, p.Result.Examined)
 	return v.show("queue_problem", p)
+}
+
+// refuseEndedRow reports that a row's action found nothing left to do. For drifts, it names the decision on the first.
+func (v *visit) refuseEndedRow() error {
+	a, err := v.driftSubject(v.field("first"))
+	if err != nil || a.Decided == nil || a.Undecided() {
+		return objection(http.StatusConflict, "queue.already_ended")
+	}
+	refusal := objection(http.StatusConflict, "queue.already_decided", wordOf("drift.decision", a.Decided.Decision), a.Decided.By)
+	if a.Decided.ApprovedBy != "" {
+		refusal.Detail += " " + say("drift.approved_by", a.Decided.ApprovedBy) + "."
+	}
+	return refusal
 }

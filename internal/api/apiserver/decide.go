@@ -13,9 +13,6 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/api/queue"
-	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/approval"
 )
 
@@ -64,80 +61,38 @@ func (c *call) decideDrift() error {
 		if err != nil {
 			return err
 		}
-		details, err := c.paymentDetails(a, d.Digest, d.Messages)
+		details, err := c.newPayees(a, d.Digest, d.Messages)
 		if err != nil {
 			return err
 		}
-		if details == "" && a.Undecided() {
+		if len(details) == 0 && a.Undecided() {
 			text := locale.Say("drift.error.no_details")
 			if c.api.ChecksPayments(a.Partner) {
 				text += locale.Say("drift.error.no_details.payables")
 			}
 			return AsProblem(notAsAsked(text)).About("confirmation")
 		}
-		d.Confirmation = approval.Confirm(details, text)
+		d.Confirmation = details.confirm(text)
 	}
-	r, err := c.api.Gateway.Decide(c.ctx(), d)
-	c.settleAfter(r)
-	return c.ruled(r, err)
+	return c.ruled(c.api.Gateway.Decide(c.ctx(), d))
 }
 
 // settleWait bounds how long the response to a decision waits for the drifts that it settles.
 const settleWait = 2 * time.Second
 
-// settleAfter closes the drifts that a decision has settled, so that the operator is not led to one of them. The background job
-// does the rest, and reports failures. r is nil if the decision has failed.
-func (c *call) settleAfter(r *gateway.Ruling) {
+// settle closes the drifts that the request's decisions have settled, so that the operator is not led to one of them. Call it once,
+// after the last decision, because each decision can make it examine all related drifts. The background job does the rest, and
+// reports failures.
+func (c *call) settle() {
 	ctx, cancel := context.WithTimeout(c.ctx(), settleWait)
 	defer cancel()
-	for more := r != nil && !r.DryRun && r.Posted > 0; more; {
+	for more := true; more; {
 		more, _ = c.api.Gateway.SettleDrifts(ctx)
 	}
 }
 
-// paymentDetails returns the payment details that the caller can confirm for a payload of an alert, or "".
-// messages selects held messages, as in a decision.
-func (c *call) paymentDetails(a *dedup.Alert, digest []byte, messages []int) (string, error) {
-	if !queue.MayChangePayment(a) || !c.who.SeesPayloads() {
-		return "", nil
-	}
-	k, err := c.api.Inbox.Get(c.ctx(), keyOfAlert(a))
-	if err != nil {
-		return "", err
-	}
-	holdOnly(a, k, messages)
-	r := subjectReader{describer: describer{call: c}}
-	s, err := r.ofAlert(a, k, digest, c.documentsWithPayees)
-	return s.payTo, err
-}
-
-// documentsWithPayees returns the documents of a payload, or none if it is purged, unreadable or too large. It maps the
-// payload as the decision will, because a confirmation must cover the details that take effect.
-func (c *call) documentsWithPayees(k *dedup.Key, digest [32]byte) (docs []documentBrief, err error) {
-	v := k.Find(digest)
-	if v == nil || v.Length > maxSubjectPayload {
-		return nil, nil
-	}
-	defer c.comparing.free()
-	text, err := c.payload(k.Partner, v)
-	if err != nil || text == nil {
-		return nil, err
-	}
-	unreadable := c.api.Gateway.Carries(k.Partner, text, func(m gateway.Carried) {
-		if m.Document != nil {
-			d := briefOf(m.Document)
-			d.index = m.Index
-			if msgtype.ClassOf(d.class).Payable {
-				d.payTo = payment.Details(m.Document)
-			}
-			docs = append(docs, d)
-		}
-	})
-	if unreadable != nil {
-		return nil, nil
-	}
-	return docs, nil
-}
+// hasPosted reports whether a decision has taken effect and posted a document. r is nil if it has failed.
+func hasPosted(r *gateway.Ruling) bool { return r != nil && !r.DryRun && r.Posted > 0 }
 
 var approvalChoices = []Parameter{
 	{"proposed_at", Time, nil, "The `at` timestamp of the proposal to approve. If the current proposal has a " +
@@ -188,6 +143,9 @@ func (c *call) discreet(err error) error {
 func (c *call) ruled(r *gateway.Ruling, err error) error {
 	if err != nil {
 		return c.discreet(err)
+	}
+	if hasPosted(r) {
+		c.settle()
 	}
 	status := http.StatusOK
 	if r.State == "awaiting_approval" && !r.DryRun {

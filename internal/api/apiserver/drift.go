@@ -19,7 +19,6 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/journal"
 )
 
@@ -220,6 +219,7 @@ func (c *call) showDrift() error {
 	if err := c.selectHeld(a, k, &out); err != nil {
 		return err
 	}
+	var details payees
 	if a.Undecided() {
 		described := []api.AlertItem{out.AlertItem}
 		if err := c.describeAlerts(described); err != nil {
@@ -227,11 +227,10 @@ func (c *call) showDrift() error {
 		}
 		out.Risk = described[0].Risk
 		out.Confirmation = queue.ItemOf(a).Confirmation
-		details, err := c.paymentDetails(a, digest, out.Selected)
-		if err != nil {
+		if details, err = c.newPayees(a, digest, out.Selected); err != nil {
 			return err
 		}
-		out.PaymentDetails = display.Printable(details)
+		out.PaymentDetails, out.PaymentChanges = details.String(), details.describe()
 		if out.Assignees, err = c.assignees(); err != nil {
 			return err
 		}
@@ -257,7 +256,7 @@ func (c *call) showDrift() error {
 		return err
 	}
 	if c.recorder() != nil {
-		if err := c.compareVersions(a, k, [32]byte(digest), &out); err != nil {
+		if err := c.compareVersions(a, k, [32]byte(digest), details, &out); err != nil {
 			return err
 		}
 	}

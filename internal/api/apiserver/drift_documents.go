@@ -24,14 +24,15 @@ type versionPair struct {
 }
 
 // compareVersions compares the documents of a drift in business terms, and names the stored document if the drift is
-// about exactly one.
-func (c *call) compareVersions(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *api.DriftDetail) error {
+// about exactly one. The invoices with new payment details come first, because only the first documents are compared.
+func (c *call) compareVersions(a *dedup.Alert, k *dedup.Key, digest [32]byte, details payees, out *api.DriftDetail) error {
 	c.comparing.free()
 	later := k.Find(digest)
 	carried, complete, err := c.comparableIn(a.Partner, later)
 	if err != nil || len(carried) == 0 {
 		return err
 	}
+	details.moveFirst(carried)
 	var pairs []versionPair
 	if a.Kind == dedup.KindDocument {
 		pairs, err = c.heldPairs(a, later, carried, out)

@@ -37,7 +37,6 @@ func (c *call) driftProposal(id uuid.UUID) (*proposal, error) {
 		at:       at,
 		apply: func(_ approval.Person, dryRun bool) (out proposalOutcome, err error) {
 			out.ruling, err = c.api.Gateway.ApproveSeen(c.ctx(), gateway.Approval{Alert: id, Proposed: &at, By: c.person(), DryRun: dryRun})
-			c.settleAfter(out.ruling)
 			return out, err
 		},
 		discard: func(note string) (out proposalOutcome, err error) {

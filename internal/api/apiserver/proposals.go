@@ -181,6 +181,9 @@ func (c *call) eachProposal(proposals []api.ProposalRef, do func(api.ProposalRef
 		}
 		out.Items = append(out.Items, item)
 	}
+	if slices.ContainsFunc(out.Items, func(item api.ProposalResult) bool { return hasPosted(item.Result) }) {
+		c.settle()
+	}
 	out.Refused = len(proposals) - out.Done
 	return c.reply(http.StatusOK, out)
 }

@@ -22,7 +22,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/later"
 	"github.com/edigw/edigw/internal/platform/approval"
-	"github.com/edigw/edigw/internal/platform/display"
 )
 
 // positionOf orders the items of a problem, oldest first. It is the cursor of an action.
@@ -101,6 +100,9 @@ func (c *call) resolveProblem() error {
 	if err := c.ctx().Err(); err != nil {
 		return err
 	}
+	if out.Posted > 0 && !out.DryRun {
+		c.settle()
+	}
 	return c.reply(http.StatusOK, out)
 }
 
@@ -169,18 +171,18 @@ func (c *call) decideMember(item queue.Item, asked *api.NewQueueResolution) (api
 			return leave("queue.effect.later_message", err)
 		}
 	}
-	var details string
+	var details payees
 	if posts && item.PaymentChange {
 		var err error
-		details, err = c.paymentDetails(item.Alert, d.Digest, nil)
-		shown, confirmation := display.Printable(details), strings.TrimSpace(asked.Confirmation)
+		details, err = c.newPayees(item.Alert, d.Digest, nil)
+		shown, confirmation := details.String(), strings.TrimSpace(asked.Confirmation)
 		if asked.DryRun { // the first details are those to confirm
 			asked.PaymentDetails = cmp.Or(asked.PaymentDetails, shown)
 		}
 		paysNobody := stored.Class != "" && !msgtype.ClassOf(stored.Class).Payable
-		nothingToConfirm := details == "" && c.who.SeesPayloads() && (paysNobody || item.PaymentWarning == api.WarnAccountRemoved)
+		nothingToConfirm := len(details) == 0 && c.who.SeesPayloads() && (paysNobody || item.PaymentWarning == api.WarnAccountRemoved)
 		switch {
-		case err != nil, stored.Fields == nil, details == "" && !nothingToConfirm:
+		case err != nil, stored.Fields == nil, len(details) == 0 && !nothingToConfirm:
 			return leave("queue.effect.payment_change", err)
 		case nothingToConfirm:
 		case confirmation == "" && !asked.DryRun:
@@ -188,12 +190,12 @@ func (c *call) decideMember(item queue.Item, asked *api.NewQueueResolution) (api
 		case shown != asked.PaymentDetails:
 			return leave("queue.effect.other_details", nil)
 		case confirmation != "":
-			d.Confirmation = approval.Confirm(details, confirmation)
+			d.Confirmation = details.confirm(confirmation)
 		}
 	}
 	r, err := c.api.Gateway.Decide(c.ctx(), d)
 	effect := resolutionOf(item, r)
-	effect.PaymentDetails = display.Printable(details)
+	effect.PaymentDetails = details.String()
 	return effect, err
 }
 

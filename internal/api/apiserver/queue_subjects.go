@@ -20,7 +20,6 @@ const maxCachedSubjects = 10_000
 type subject struct {
 	api.Subject
 	dueDate    string // the earliest
-	payTo      string // the payment details, if all invoices have the same
 	noIncrease bool   // each document of a drift was compared with its original, and none asks for more
 }
 
@@ -104,7 +103,7 @@ func (r *subjectReader) read(w *queue.Item) (subject, error) {
 			return d.hasFate(v, func(f dedup.Fate) bool { return f == dedup.RefusedMsg || f.IsDead() })
 		})), err
 	case w.Alert != nil:
-		return r.ofAlert(w.Alert, r.keys[keyOfAlert(w.Alert)], nil, r.describedIn)
+		return r.ofAlert(w.Alert, r.keys[keyOfAlert(w.Alert)])
 	}
 	return subject{}, nil
 }
@@ -129,19 +128,13 @@ func (r *subjectReader) ofSent(w *queue.Item) (subject, error) {
 	return s, nil
 }
 
-// documentSource returns the documents in a payload of a key.
-type documentSource func(k *dedup.Key, digest [32]byte) ([]documentBrief, error)
-
 // ofAlert describes the documents that are held or, of several in a resent interchange, those that differ. k is the
-// alert's key, or nil if it has been purged. A nil digest selects the payload that is at issue.
-func (r *subjectReader) ofAlert(a *dedup.Alert, k *dedup.Key, digest []byte, documentsIn documentSource) (subject, error) {
+// alert's key, or nil if it has been purged.
+func (r *subjectReader) ofAlert(a *dedup.Alert, k *dedup.Key) (subject, error) {
 	if k == nil || len(a.Digests) == 0 {
 		return subject{}, nil
 	}
-	if digest == nil {
-		digest = atIssue(a, k)
-	}
-	docs, err := documentsIn(k, [32]byte(digest))
+	docs, err := r.describedIn(k, [32]byte(atIssue(a, k)))
 	if err != nil || len(docs) == 0 {
 		return subject{}, err
 	}
@@ -150,7 +143,7 @@ func (r *subjectReader) ofAlert(a *dedup.Alert, k *dedup.Key, digest []byte, doc
 	}
 	var before []documentBrief
 	if len(a.Original) == 32 {
-		before, err = documentsIn(k, [32]byte(a.Original))
+		before, err = r.describedIn(k, [32]byte(a.Original))
 	}
 	// Documents are paired by position. If they have moved, been added or been removed, an increase is not ruled out.
 	noIncrease := slices.EqualFunc(docs, before, func(d, original documentBrief) bool {
@@ -200,7 +193,7 @@ func (r *subjectReader) ofHeld(a *dedup.Alert, v *dedup.Variant, docs []document
 type documentBrief struct {
 	index                             int
 	class, number, supplier, currency string
-	dueDate, payTo                    string
+	dueDate                           string
 	amount                            documents.Number
 	content                           [32]byte
 }
@@ -236,11 +229,7 @@ func subjectOf(docs []documentBrief) subject {
 	}
 	s := subject{Subject: api.Subject{Supplier: docs[0].supplier, Number: docs[0].number, More: len(docs) - 1}}
 	var sums []documents.Money
-	s.payTo = docs[0].payTo
 	for _, d := range docs {
-		if d.payTo != s.payTo {
-			s.payTo = ""
-		}
 		if d.dueDate != "" && (s.dueDate == "" || d.dueDate < s.dueDate) {
 			s.dueDate = d.dueDate
 		}

@@ -285,12 +285,14 @@ drift.needs_approver: Nothing has changed yet. An approver other than {0} has to
 drift.overtaken: Another payload arrived after this decision was proposed. Withdraw the proposal and make a new decision.
 drift.other_payload: The proposal concerns a different payload or document. Show the proposal
 drift.pay_to: The new version names
+drift.pay_to_in: "The new version of {0} names"
+drift.pay_to_more: "{0} and {1} more"
 drift.confirmation_hint: Required to accept them. State whom you spoke to, and on which number.
 drift.effect.confirmed: The bank details count as confirmed.
 drift.effect.confirmed.payables: The invoice is released for payment if it passes the other checks.
 drift.error.confirmation: Confirm the bank details with the supplier first, and record how you did.
 drift.confirmation: How did you confirm the bank details?
-drift.error.no_details: this drift has no single set of changed bank details that you can confirm; decide without a confirmation
+drift.error.no_details: this drift has no changed bank details that you can confirm; decide without a confirmation
 drift.error.no_details.payables: ", and release each blocked invoice afterwards"
 drift.withdraw: Withdraw the proposal
 drift.withdraw_why: Reason for withdrawing (optional)

@@ -161,7 +161,7 @@ queue.open_list: Open the details
 queue.running: Applying the action
 queue.retries_stay_refused: A resend gets its first response again, so if that was a refusal, the partner's retries keep failing.
 queue.effect.difference: "The only difference is: {0}."
-queue.effect.details: "These payment details count as confirmed: {0}."
+queue.effect.details: "The decision concerns these payment details: {0}."
 queue.effect.later_message: Documents about which the partner has sent a later message need a review of their own.
 queue.effect.other_change: Documents whose originals have changed or cannot be compared need a review of their own.
 queue.effect.shared_number: A document can replace one of another supplier only on its own page.
@@ -295,6 +295,8 @@ queue.letters.re-evaluate: The message was re-evaluated.
 queue.next: Next item
 queue.back: Back to the queue
 queue.place: "{0} of {1}"
+queue.already_decided: "Nothing was changed, because this row has already been decided: {0}, by {1}."
+queue.already_ended: Nothing was changed, because the items of this row have been dealt with or have changed since you opened the page.
 queue.left: This item has left the queue.
 queue.no_next: No other item needs you.
 queue.truncated: The queue is too long to list in full. More items appear as you deal with these.
