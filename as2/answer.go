@@ -224,13 +224,14 @@ func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, o *opened, err 
 	}
 	answer := gateway.Rendered{Status: http.StatusServiceUnavailable}
 	var failed error
+	var paused *gateway.Paused
 	switch f := faultOf(err); {
 	case ours != nil && ours.unknownSender:
 		answer, failed = h.renderUnknownSender(o)
 	case ours != nil:
 		answer = plainly(ours.status, ours.text)
-	case errors.As(err, new(*gateway.Paused)):
-		answer = plainly(http.StatusServiceUnavailable, fmt.Sprintf("Nothing was stored, because %v. Resend the message later.", err))
+	case errors.As(err, &paused):
+		answer = plainly(http.StatusServiceUnavailable, fmt.Sprintf("%s, because %v. Resend the message later.", paused.Effect(), err))
 	case f != nil:
 		answer, failed = o.renderFault(f)
 		if failed == nil && o.delivery.Elsewhere != nil {

@@ -79,7 +79,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	}
 	err := h.readMessage(w, r, client, o)
 	// A pause defers deliveries. An MDN posts nothing, and some senders never retry one.
-	if isMDN := err == nil && o.report != nil; !o.partner.Active && !isMDN {
+	if isMDN := err == nil && o.report != nil; !o.partner.CanDeliver() && !isMDN {
 		return o.refusePaused(err)
 	}
 	if f := faultOf(err); f != nil {

@@ -137,7 +137,7 @@ func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Enve
 	o.expired = expired(env.Security, o.h.now())
 	err = o.h.authenticate(o.partner, env, len(u.Parts), client.Certificate)
 	switch {
-	case o.partner.Active:
+	case o.partner.CanDeliver():
 		return env, u, err
 	case err == nil:
 		return nil, nil, &gateway.Paused{Partner: o.partner.ID}
@@ -153,7 +153,7 @@ func (o *opened) claimed(head *messageUnit) {
 	}
 	o.from, o.to = head.from, head.to
 	p, err := o.h.sender(head.from, head.to)
-	if err != nil || !p.Active {
+	if err != nil || !p.CanDeliver() {
 		return // an unknown sender gets the error, and nothing is recorded
 	}
 	o.partner = p

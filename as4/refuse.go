@@ -46,6 +46,7 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 			o.h.log().WarnContext(ctx, "failed to load the signing key; the AS4 error will be sent unsigned", "error", err)
 		}
 	}
+	var paused *gateway.Paused
 	switch {
 	case errors.As(err, &e):
 		return o.errors(statusError, e)
@@ -62,10 +63,10 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 			text = theirs.Answer.Told().Title
 		}
 		return o.errors(statusError, &Error{Code: code, Detail: text})
-	case errors.As(err, new(*gateway.Paused)):
+	case errors.As(err, &paused):
 		// A sender retries while it has no receipt (AS4 profile §3.2), but may take any ebMS error as final. A pause can
 		// affect many messages, so the response has none.
-		text := fmt.Appendf(nil, "Nothing was stored, because %v. Resend the message later.\n", err)
+		text := fmt.Appendf(nil, "%s, because %v. Resend the message later.\n", paused.Effect(), err)
 		return gateway.Rendered{Status: statusAgain, ContentType: "text/plain; charset=utf-8", Body: text}, nil
 	case errors.Is(err, gateway.ErrBusy):
 		return o.errors(statusAgain, faulty(DeliveryFailure, "an earlier copy of this message is still being processed; retry later"))

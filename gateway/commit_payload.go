@@ -51,6 +51,7 @@ func (pl *plan) placePayload() {
 	keep := in.bringsOriginal()
 	for _, r := range pl.results {
 		switch {
+		case r.p.isPostponed():
 		case r.p != nil && r.p.owner.ID != in.Partner.ID:
 			hasAttachments := in.AddAttachments != nil // they are in the evidence, which only the whole payload has
 			keep = keep || hasAttachments && pl.storesPayload(r)

@@ -98,6 +98,9 @@ func LastDeliveries(b *pgx.Batch, ds []*journal.Delivery) {
 // delivery always gets at least one row.
 func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 	in, outcome := pl.in, r.Outcome()
+	if in.paused != nil {
+		outcome = ToldPartly.Told().Word
+	}
 	add := func(owner *partners.Partner) *journal.Delivery {
 		d := &journal.Delivery{
 			Partner: owner.ID, ID: in.id, Seq: int32(len(rows)), Month: month(in.now, owner, owner.Retention.Deliveries),
@@ -121,6 +124,9 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 	}
 	hasOwnRow := false
 	for _, res := range pl.results {
+		if res.p.isPostponed() {
+			continue
+		}
 		owner, messageID := in.Partner, ""
 		if res.key != nil {
 			owner, messageID = res.p.owner, res.key.ID

@@ -91,6 +91,9 @@ func (g *Gateway) planDelivery(in *deliveryState) (*plan, error) {
 			return nil, err
 		}
 		pl.transport = JudgeTransport(in.transportArrival(pl.transportKey), pl.transportKey)
+		if in.paused != nil && !pl.transport.treatsPayloadAsNew() {
+			return nil, in.paused
+		}
 		if pl.transportKey != nil {
 			pl.transportVariant = pl.transportKey.Find(in.SHA256)
 			pl.kept = keptParts(in.acks, pl.transportVariant)

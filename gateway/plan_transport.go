@@ -13,7 +13,7 @@ import (
 // known one keeps every digest that it has carried.
 func (g *Gateway) planTransportKey(pl *plan) {
 	in := pl.in
-	if in.key.ID == "" {
+	if in.key.ID == "" || in.paused != nil {
 		return
 	}
 	answer := pl.overall()

@@ -83,13 +83,16 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 			return err
 		})
 		if errors.Is(g.updateReadiness(err), pgtx.ErrUnknownCommit) {
-			return g.confirmCommit(ctx, in, r, err)
+			if r, err = g.confirmCommit(ctx, in, r, err); err != nil {
+				return nil, err
+			}
+			return in.outcome(r)
 		}
 		if err != nil {
 			return nil, err
 		}
 		g.cacheResponse(in)
 		g.wakeDeferredWorkers(in)
-		return r, nil
+		return in.outcome(r)
 	})
 }

@@ -33,6 +33,3 @@ func (m deliveryMode) isReleased() bool { return m == modeReleased }
 // isLimited reports whether the work counts against the partner's share of connections and CPU, and has a wait budget.
 // Deferred jobs and operator actions wait only for memory.
 func (m deliveryMode) isLimited() bool { return m == modeLive || m == modeDryRun || m == modeRecorded }
-
-// ignoresPause reports whether the payload is split even if its sender is paused, because it has already arrived.
-func (m deliveryMode) ignoresPause() bool { return m == modeRecorded || m == modeReleased }

@@ -61,6 +61,11 @@ func (g *Gateway) ReceiveRecorded(ctx context.Context, past *recorded.Delivery, 
 	if rejection, ok := errors.AsType[*Rejection](err); ok {
 		return fmt.Errorf("%v: %w", rejection, recorded.ErrDiverges)
 	}
+	if paused, ok := errors.AsType[*Paused](err); ok && paused.Others != nil {
+		return nil
+	} else if ok {
+		return fmt.Errorf("%v: %w", paused, recorded.ErrDiverges)
+	}
 	return err
 }
 

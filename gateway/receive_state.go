@@ -220,9 +220,9 @@ func (g *Gateway) split(d *Delivery, mode deliveryMode) (_ *deliveryState, err e
 	in.skippedContent = slices.ContainsFunc(stray, skipsContent)
 	in.attachStray(stray)
 	g.assignKeys(in)
-	if in.paused != nil {
+	if err := in.postponeUnkeyed(); err != nil {
 		in.close()
-		return nil, in.paused
+		return nil, err
 	}
 	if rejection := in.sentInTesting(); rejection != nil {
 		in.close()
@@ -316,7 +316,7 @@ func (g *Gateway) keyOf(in *deliveryState, p *part) {
 	}
 	owner := g.interchangeOwner(in.Partner, p.ic, p.to)
 	paused := pausedAmong(in.Partner, owner)
-	exemptFromPause := paused != nil && in.mode.ignoresPause()
+	exemptFromPause := paused != nil && in.ignoresPause(p)
 	if owner == nil || !exemptFromPause && !g.MaySpeakFor(in.Partner, owner) {
 		in.paused = cmp.Or(in.paused, paused)
 		p.reject = g.notAllowed(in.Partner, p)

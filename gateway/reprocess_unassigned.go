@@ -108,10 +108,15 @@ func (x *unassignedReplay) receive(ctx context.Context, row *journal.Delivery, p
 		return err
 	}
 	defer in.close()
-	switch {
-	case slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" }):
-		return x.leave("Sender " + address(p.ic.Sender) + " is still not allowed.")
-	case in.hasTestingPart() && !x.carrier.Testing:
+	for _, p := range in.parts {
+		switch {
+		case p.reject != nil:
+			return x.leave(p.reject.Detail)
+		case p.fault != nil:
+			return x.leave(p.fault.Error())
+		}
+	}
+	if in.hasTestingPart() && !x.carrier.Testing {
 		return x.leave("Partner " + in.parts[0].owner.ID + " is in testing, so its documents would become test data. Take it live first.")
 	}
 	in.storedAt = row.Received

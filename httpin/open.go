@@ -54,7 +54,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 		return o, err
 	}
 	o.partner = p
-	if !p.Active {
+	if !p.CanDeliver() {
 		return o, &gateway.Paused{Partner: p.ID}
 	}
 	if h.Pace != nil {

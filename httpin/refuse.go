@@ -97,7 +97,7 @@ func answerTo(err error) answer {
 	case errors.As(err, &fast):
 		name, detail = "rate-exceeded", fmt.Sprintf("The rate limit of %s was exceeded. Nothing was stored. %s", fast.Rate, retryLater)
 	case errors.As(err, &paused):
-		name, detail = "paused", join(capital(paused.Error()), "Nothing was stored", retryLater)
+		name, detail = "paused", join(capital(paused.Error()), paused.Effect(), retryLater)
 	case errors.Is(err, gateway.ErrCrowded):
 		name = "too-many-at-once"
 	case errors.As(err, &theirs):

@@ -37,6 +37,25 @@ type listedID struct {
 	ID             string
 	IsOrganisation bool
 	PartnerOf      string // the organisation of the partner with this ID, if there is such a partner
+	WasListed      bool   // the stored subscription lists it too
+}
+
+// ambiguity returns why s cannot list l, or "". s must include the partners of its organisations. stated says that the caller
+// has set IncludePartners, and organisations lists those that s names.
+func (l listedID) ambiguity(s *Spec, stated bool, organisations []string) string {
+	both := fmt.Sprintf("%q is both an organisation and a partner of %s: ", l.ID, l.PartnerOf)
+	isForeign := !slices.Contains(organisations, l.PartnerOf)
+	switch {
+	case !l.IsOrganisation || l.PartnerOf == "":
+	case s.Originals && isForeign && !l.WasListed:
+		return both + "list the organisation's partners instead"
+	case s.Originals:
+	case isForeign:
+		return both + "list the organisation's partners instead, or set include_partners: false to select the partner"
+	case !stated && !l.WasListed:
+		return both + "set include_partners to true for all the organisation's partners, or to false for that partner alone"
+	}
+	return ""
 }
 
 // ResolvePartners checks the IDs in s.Partners, and gives IncludePartners its default. The error is a *SpecFault if an ID
@@ -44,8 +63,9 @@ type listedID struct {
 func (s *Spec) ResolvePartners(ctx context.Context, q pgrows.Querier) error {
 	listed, err := pgrows.All(ctx, q, pgx.RowToStructByPos[listedID], `
 		select l.id, exists (select from organisation where organisation_id = l.id),
-			coalesce((select organisation_id from partner where partner_id = l.id), '')
-		from unnest($1::text[]) as l (id)`, s.Partners)
+			coalesce((select organisation_id from partner where partner_id = l.id), ''),
+			exists (select from subscription s where s.name = $2 and `+storedSettings+`->'partners' ? l.id)
+		from unnest($1::text[]) as l (id)`, s.Partners, s.Name)
 	if err != nil {
 		return fmt.Errorf("look up the partners of subscription %s: %w", s.Name, err)
 	}
@@ -58,6 +78,7 @@ func (s *Spec) ResolvePartners(ctx context.Context, q pgrows.Querier) error {
 				fmt.Sprintf("unknown partner or organisation %q: correct the ID, or add the partner first", l.ID)}
 		}
 	}
+	stated := s.IncludePartners != nil
 	if s.Originals || len(organisations) == 0 {
 		s.IncludePartners = nil
 	} else if s.IncludePartners == nil {
@@ -65,13 +86,11 @@ func (s *Spec) ResolvePartners(ctx context.Context, q pgrows.Querier) error {
 			return err
 		}
 	}
+	if !s.IncludesPartners() {
+		return nil
+	}
 	for _, l := range listed {
-		namesForeignPartner := l.PartnerOf != "" && !slices.Contains(organisations, l.PartnerOf)
-		if s.IncludesPartners() && l.IsOrganisation && namesForeignPartner {
-			problem := fmt.Sprintf("%q is both an organisation and a partner of %s: list the organisation's partners instead", l.ID, l.PartnerOf)
-			if !s.Originals {
-				problem += ", or set include_partners: false to select the partner"
-			}
+		if problem := l.ambiguity(s, stated, organisations); problem != "" {
 			return &SpecFault{s.Name, "partners", problem}
 		}
 	}
@@ -104,6 +123,8 @@ const (
 	isPartner       = `exists (select from partner where partner_id = l.id)`
 	unknownPartners = `array(select l.id from ` + listedIDs + ` where not ` + isOrganisation + ` and not ` + isPartner + `)`
 
+	// An ID that is also a partner's needs no decision, but is named with any other, because include_partners applies to both.
 	undecidedOrganisations = `array(select l.id from ` + listedIDs + `
-		where not ` + wantsOriginals + ` and not s.spec ? 'include_partners' and ` + isOrganisation + ` and not ` + isPartner + `)`
+		where not ` + wantsOriginals + ` and not s.spec ? 'include_partners' and ` + isOrganisation + `
+			and exists (select from ` + listedIDs + ` where ` + isOrganisation + ` and not ` + isPartner + `))`
 )

@@ -157,3 +157,34 @@ func TestEachEventOfAMovedPartnerReachesOneOrganisation(t *testing.T) {
 	north.wantSet("acme 1", "acme 4")
 	south.wantSet("acme 2", "acme 3")
 }
+
+func TestAStoredIDOfAPartnerAndAnOrganisationKeepsItsMeaning(t *testing.T) {
+	for name, organisation := range map[string]string{"its own": "north", "another": "south"} {
+		t.Run("a partner of "+name+" organisation", func(t *testing.T) {
+			spec := listing("north")
+			p := newStreamRig(t, spec)
+			p.exec(`update subscription set spec = spec - 'include_partners'`) // as release 0.9 stores it
+			p.addPartners("south", "cord")
+			p.addPartners(organisation, "north")
+			p.write("acme", "1")
+			p.write("north", "2")
+			spec.IncludePartners = nil
+			p.put(spec)
+			if got := p.reopen().UndecidedOrganisations; len(got) > 0 {
+				t.Errorf("undecided organisations: %v", got)
+			}
+			p.run()
+			p.wantSet("north 2")
+
+			p.put(listing("north", "south")) // include_partners would now add the partners of both
+			if got := p.reopen().UndecidedOrganisations; !slices.Equal(got, []string{"north", "south"}) {
+				t.Errorf("undecided organisations: %v", got)
+			}
+			spec.Name = "new"
+			err := p.tx(func(tx pgx.Tx) error { return outbox.Put(spec, new(bool))(t.Context(), tx) })
+			if fault, ok := errors.AsType[*outbox.SpecFault](err); !ok || fault.Key != "partners" {
+				t.Errorf("a new subscription: %v", err)
+			}
+		})
+	}
+}

@@ -104,6 +104,12 @@ func (s *Store) validated(ctx context.Context, tx pgx.Tx, before *configuration,
 	if len(faults) > 0 {
 		return nil, faults
 	}
+	if faults, err = s.departedFaults(ctx, tx, before, after, specs); err != nil {
+		return nil, err
+	}
+	if len(faults) > 0 {
+		return nil, faults
+	}
 	return after, nil
 }
 

@@ -116,6 +116,7 @@ func (d *Directory) load(ctx context.Context) error {
 		p.linkHub(v.partners[p.Routing.hub()])
 	}
 	markSuppliersOfSendingHubs(v.partners)
+	v.markOpenConnections()
 	if err := d.Store.loadPredecessors(ctx, v.partners); err != nil {
 		return fmt.Errorf("load partners: %w", err)
 	}
@@ -303,10 +304,10 @@ func (d *Directory) Organisation(id string) *OrganisationSpec {
 
 // MaySpeakFor reports whether one partner may deliver interchanges on behalf of another. The transport argument is the
 // authenticated partner, and owner is the sender of the interchanges. Delivery is allowed if they are the same
-// partner, or if the authenticated partner lists the sender in its speaks_for setting. The result is false if either
-// partner is paused.
+// partner, or if the authenticated partner lists the sender in its speaks_for setting. The result is false if a pause
+// stops the owner's interchanges; see Partner.Carries.
 func (d *Directory) MaySpeakFor(transport, owner *Partner) bool {
-	if transport == nil || owner == nil || !transport.Active || !owner.Active {
+	if transport == nil || owner == nil || !transport.Carries(owner.ID) || !owner.Active {
 		return false
 	}
 	return transport.ID == owner.ID || slices.Contains(transport.SpeaksFor, owner.ID)

@@ -30,6 +30,7 @@ type Partner struct {
 	Organisation string    // the organisation that receives its plain HTTP deliveries
 	Identifiers  []Identifier
 	SpeaksFor    []string // partners whose interchanges it may deliver, as a VAN does
+	OpenFor      []string // the active partners in SpeaksFor that are this company in other organisations; its pause spares them
 	Predecessors []string // its organisation's former owners of its identifiers; duplicate detection includes their documents
 
 	PaymentChecksOff   bool      // its organisation has payment_checks: off

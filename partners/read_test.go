@@ -157,7 +157,7 @@ func TestRead(t *testing.T) {
 		// What no key decides: the store gives these.
 		fixed := map[string]bool{".Revision": true, ".Connected": true, ".KnownSince": true, ".TestedFrom": true, ".LiveSince": true,
 			".Predecessors": true, ".FormerOrganisations": true, ".PaymentChecksOff": true, ".PaymentChecksSince": true,
-			".Policy.Previous": true, ".Via": true, ".SendingHubs": true}
+			".Policy.Previous": true, ".Via": true, ".OpenFor": true, ".SendingHubs": true}
 		// No setting selects these, or varied.yaml has another value of the same setting: see TestLineWraps.
 		for _, key := range []string{"KeepLineBreaks", "SplitSimpleElements", "RefuseLineWraps", "TransportCharset"} {
 			fixed[".Policy.Reading."+key] = true

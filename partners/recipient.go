@@ -84,12 +84,20 @@ func (d *Directory) Addressed(forms ...edi.Party) []string {
 // Counterparts returns p, and the partners of other organisations that are the same company: those that have one of its
 // addresses or, if p has none, its name and no address either.
 func (d *Directory) Counterparts(p *Partner) []*Partner {
+	if v := d.current.Load(); v != nil {
+		return v.counterparts(p)
+	}
+	return []*Partner{p}
+}
+
+func (v *view) counterparts(p *Partner) []*Partner {
 	all := []*Partner{p}
 	var others []*Partner
 	for _, id := range p.Identifiers {
-		others = append(others, d.BySender(edi.Party{ID: id.ID, Qualifier: id.Qualifier})...)
+		folded, _ := id.caseless()
+		others = append(others, v.bySender[folded]...)
 	}
-	if v := d.current.Load(); v != nil && len(p.Identifiers) == 0 {
+	if len(p.Identifiers) == 0 {
 		others = v.unaddressed[p.Name]
 	}
 	for _, other := range others {

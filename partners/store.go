@@ -41,6 +41,8 @@ type Store struct {
 	CheckKey KeyChecker
 	// Subscribers, if not nil, returns the names of the subscriptions that list the ID of a partner or organisation.
 	Subscribers func(ctx context.Context, tx pgx.Tx, id string) ([]string, error)
+	// HasDocuments, if not nil, reports whether the duplicate check knows a document that a partner received in the periods.
+	HasDocuments func(ctx context.Context, tx pgx.Tx, partner string, periods Periods) (bool, error)
 	// BeforeMove, if not nil, is called before a partner is stored with another organisation.
 	BeforeMove func(ctx context.Context, tx pgx.Tx, partner, organisation string) error
 

@@ -8,7 +8,7 @@ import (
 )
 
 // subscribedIDFaults refuses a new partner with the ID of a subscribed organisation, and the reverse. A subscription lists
-// both kinds of ID, so it would gain the documents of another organisation.
+// both kinds of ID, so it would gain documents unannounced.
 func (s *Store) subscribedIDFaults(ctx context.Context, tx pgx.Tx, before *configuration, specs []Spec) (faults Faults, err error) {
 	for _, spec := range specs {
 		_, id := spec.name()
@@ -18,7 +18,7 @@ func (s *Store) subscribedIDFaults(ctx context.Context, tx pgx.Tx, before *confi
 		switch {
 		case s.Subscribers == nil:
 			continue
-		case spec.Partner != nil && isOrganisation && !isPartner && spec.Partner.Organisation != id:
+		case spec.Partner != nil && isOrganisation && !isPartner:
 			holder = "organisation"
 		case spec.Organisation != nil && isPartner && !isOrganisation:
 			holder = "partner"

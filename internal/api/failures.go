@@ -16,6 +16,8 @@ type Diagnosis struct {
 
 	Organisation string `json:"organisation,omitempty"` // The recipient, if the message was rejected because it is for another organisation
 	Page         string `json:"console_path,omitempty"` // The page on which the remedy begins
+
+	Owner string `json:"-"` // the sender's partner in Organisation, if it has one
 }
 
 // FailureKinds lists the kinds of failure in display order.

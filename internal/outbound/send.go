@@ -87,7 +87,7 @@ func (d *dispatcher) route(ctx context.Context, step *outbox.Step) (r route, err
 	if r.carrier = r.partner; next.Carrier != "" {
 		r.carrier = d.Partner(next.Carrier)
 	}
-	if r.carrier == nil || !r.carrier.Active {
+	if r.carrier == nil || !r.carrier.Carries(r.partner.ID) {
 		return r, fmt.Errorf("hub %s is paused or no longer configured", next.Carrier)
 	}
 	if r.via, r.attempt.channel = d.channels[name], name; r.via == nil {

@@ -38,9 +38,10 @@ func (s *Server) openReceiptLog() (receiveFunc, error) {
 		lost = func() float64 { return float64(l.Lost()) }
 	}
 	receive := func(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
-		r, err := g.Receive(ctx, d)
-		if err != nil || !r.Positive() {
-			return r, err
+		receipt, err := g.Receive(ctx, d)
+		r := gateway.Committed(receipt, err)
+		if r == nil || !r.Positive() {
+			return receipt, err
 		}
 		mark := s.database.mark.Load()
 		e := receiptEntry(g, r, mark.Identity())
@@ -49,7 +50,7 @@ func (s *Server) openReceiptLog() (receiveFunc, error) {
 			l.Commit(e, r.Repeat)
 		}
 		s.keeper.Acknowledged(e)
-		return r, nil
+		return receipt, err
 	}
 	return receive, s.registry.Register(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "edigw_receipt_log_lost_total", Help: "Acknowledged messages that could not be written to the receipt log."}, lost))

@@ -21,6 +21,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/apiserver"
@@ -243,7 +244,8 @@ func (s *Server) loadPartners(ctx context.Context, master *keys.Master) error {
 	pool, now := s.database.Pool, s.clock.Now
 	privateKeys := &keys.Store{Pool: pool, Master: master, Now: now}
 	store := &partners.Store{Pool: pool, Now: now, Refuses: s.egress.Refuse, RefusesServer: s.egress.RefuseServer, CheckGuide: guide.Faults,
-		ReviewSwitch: payables.ReviewSwitch, CheckKey: privateKeys.CheckRouteTx, BeforeMove: outbox.FollowMove, Subscribers: outbox.Subscribers}
+		ReviewSwitch: payables.ReviewSwitch, CheckKey: privateKeys.CheckRouteTx, BeforeMove: outbox.FollowMove, Subscribers: outbox.Subscribers,
+		HasDocuments: dedup.HasDocuments}
 	s.partitions = newPartitionPlanner(pool, now, s.log)
 	s.Admin = &Admin{
 		pool: pool, partners: store, log: s.log, clock: &s.clock,

@@ -58,7 +58,7 @@ func notReauthenticated(code gateway.RefusalCode, key string, args ...any) error
 
 // run tries every stored attempt of the message, because anyone can send a request under the ID of a genuine one.
 func (x *reauthentication) run(ctx context.Context, latest *journal.Delivery) (*gateway.Replayed, error) {
-	if x.partner == nil || !x.partner.Active {
+	if x.partner == nil || !x.partner.CanDeliver() {
 		return nil, notReauthenticated(gateway.NotApplicable, "inactive", latest.Partner)
 	}
 	attempts, err := x.attemptsOf(ctx, latest)

@@ -52,7 +52,7 @@ func (s *Server) newWatcher() {
 func (s *Server) wakeAfter(receive receiveFunc) receiveFunc {
 	return func(ctx context.Context, d *gateway.Delivery) (*gateway.Receipt, error) {
 		r, err := receive(ctx, d)
-		if err == nil && !r.Repeat && r.Answer != gateway.ToldDeferred {
+		if c := gateway.Committed(r, err); c != nil && !c.Repeat && c.Answer != gateway.ToldDeferred {
 			s.changes.Wake()
 		}
 		return r, err

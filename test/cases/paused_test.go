@@ -60,11 +60,11 @@ func TestPausedPartnerIsAskedToRetry(t *testing.T) {
 	for name, over := range transports {
 		for situation, c := range map[string]struct {
 			carrier, supplier, payload string
-			documents                  int
+			meanwhile, documents       int
 		}{
 			"partner":  {carrier: "state: paused\n", payload: own, documents: 1},
 			"hub":      {carrier: "state: paused\n", payload: relayed, documents: 1},
-			"supplier": {supplier: "state: paused\n", payload: own + relayed, documents: 2},
+			"supplier": {supplier: "state: paused\n", payload: own + relayed, meanwhile: 1, documents: 2},
 		} {
 			t.Run(name+", paused "+situation, func(t *testing.T) {
 				t.Parallel()
@@ -76,8 +76,11 @@ func TestPausedPartnerIsAskedToRetry(t *testing.T) {
 					strings.Contains(body, "Disposition") || strings.Contains(body, "EBMS") {
 					t.Errorf("got %d, %v: %s", status, header, body)
 				}
-				if n := r.count(`select (select count(*) from inbox) + (select count(*) from acknowledgement)`); n != 0 {
+				if n := r.count(`select (select count(*) from inbox) + (select count(*) from acknowledgement)`); n != 2*c.meanwhile {
 					t.Errorf("%d keys or responses are stored", n)
+				}
+				if n := r.count(`select count(*) from document`); n != c.meanwhile || strings.Contains(body, "Nothing was stored") != (n == 0) {
+					t.Errorf("%d documents are posted: %s", n, body)
 				}
 				r.settings(hub + "state: active\n")
 				r.apply(supplier + "state: active\n")
@@ -86,6 +89,22 @@ func TestPausedPartnerIsAskedToRetry(t *testing.T) {
 				}
 			})
 		}
+		t.Run(name+", open for the same company in another organisation", func(t *testing.T) {
+			t.Parallel()
+			r := newRig(t, over.settings)
+			r.apply(`{kind: Organisation, id: sister, identifiers: [{qualifier: "14", id: "9520002000033"}]}`)
+			r.apply(`{kind: Partner, id: second, organisation: sister, identifiers: [{qualifier: "14", id: "9520001000010"}]}`)
+			r.settings(over.settings + "speaks_for: [second]\nstate: paused\n")
+			if status, _, body := over.send(r, own); status != http.StatusServiceUnavailable {
+				t.Errorf("its own invoice: %d, %s", status, body)
+			}
+			if _, _, body := over.send(r, strings.ReplaceAll(own, "9520002000019", "9520002000033")); !strings.Contains(body, over.positive) {
+				t.Errorf("the other organisation's invoice: %s", body)
+			}
+			if all, others := r.count(`select count(*) from document`), r.count(`select count(*) from document where partner_id = 'second'`); all != 1 || others != 1 {
+				t.Errorf("%d documents, %d of them in the other organisation", all, others)
+			}
+		})
 	}
 
 	t.Run("a forgery cannot tell a paused AS2 partner from an unknown one", func(t *testing.T) {

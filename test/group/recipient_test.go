@@ -156,10 +156,69 @@ func TestANewIDDoesNotJoinTheSubscriptionOfAnotherOrganisation(t *testing.T) {
 	if err := pgx.BeginFunc(t.Context(), r.Pool, func(tx pgx.Tx) error { return outbox.Put(spec, new(bool))(t.Context(), tx) }); err != nil {
 		t.Fatal(err)
 	}
-	for _, text := range []string{"{kind: Partner, id: beta, organisation: gamma}", "{kind: Organisation, id: mill-alpha}"} {
+	for _, text := range []string{"{kind: Partner, id: beta, organisation: gamma}", "{kind: Partner, id: beta, organisation: beta}",
+		"{kind: Organisation, id: mill-alpha}"} {
 		if _, err := r.Apply(t.Context(), accounts.Identity{}, []byte(text)); err == nil || !strings.Contains(err.Error(), "subscription erp") {
 			t.Errorf("%s: %v", text, err)
 		}
 	}
 	r.apply("{kind: Partner, id: gamma, organisation: alpha}") // no subscription lists it
+}
+
+func TestAMovedPartnerIsNotReplacedWithoutItsDocuments(t *testing.T) {
+	r := newRig(t)
+	moved := func(organisation string) string {
+		return strings.Replace(supplierOf("alpha", ""), "organisation: alpha", "organisation: "+organisation, 1)
+	}
+	successor := strings.Replace(supplierOf("alpha", ""), "mill-alpha", "successor", 1)
+	refused := func(text string) {
+		t.Helper()
+		if _, err := r.Apply(t.Context(), accounts.Identity{}, []byte(text)); err == nil || !strings.Contains(err.Error(), "post them again") {
+			t.Fatalf("%s: %v", text, err)
+		}
+	}
+	r.Receive("mill-alpha", "", invoic(alpha, "1"))
+	refused(moved("beta") + "\n---\n" + successor)
+	r.apply(moved("gamma"))
+	refused(successor)
+
+	r.apply(moved("alpha"), supplierOf("gamma", "")) // the first remedy; it has received nothing for Gamma
+	r.apply(moved("beta"))
+	r.Receive("mill-alpha", "", invoic(beta, "2"))
+	refused(successor)
+
+	r.apply("{kind: Partner, id: mill-alpha, organisation: beta}", successor, supplierOf("beta", "")) // the second remedy
+	r.Receive("successor", "", invoic(alpha, "1"))
+	r.Receive("mill-beta", "", invoic(beta, "2"))
+	r.expectDocuments("mill-alpha 1", "mill-alpha 2")
+}
+
+func TestNoDocumentLeavesInTheNameOfAnotherOrganisation(t *testing.T) {
+	r := newRig(t)
+	const sends = "send: {by: folder}"
+	r.apply(supplierOf("alpha", sends), supplierOf("beta", sends))
+	issuedBy := func(party, number string) string {
+		return strings.Replace(ubl("BUYER", number), endpoint(mill), party, 1)
+	}
+	withSBDH := strings.Replace(enveloped("0088:MILL", issuedBy(endpoint(unknown), "3")), mill, beta, 1)
+	interchange := strings.NewReplacer(mill, beta, unknown, mill).Replace(invoic(unknown, "4"))
+	for name, text := range map[string]string{
+		"electronic address": issuedBy(endpoint(beta), "1"),
+		"VAT ID":             issuedBy(endpoint(unknown)+vatID("beta"), "2"),
+		"SBDH":               withSBDH,
+		"SBDH of no one":     enveloped("0088:MILL", issuedBy(endpoint(beta), "5")),
+		"bare message":       interchange[strings.Index(interchange, "UNH"):strings.Index(interchange, "UNZ")],
+	} {
+		text = strings.NewReplacer("BUYER", endpoint(mill), "MILL", mill).Replace(text)
+		submit := func(partner string) (int, string) {
+			a := r.Ask(r.Tokens[accounts.Consumer], http.MethodPost, "/outbound/messages?partner="+partner, text, "Idempotency-Key", name)
+			return a.Status, a.Body
+		}
+		if status, body := submit("mill-alpha"); status != http.StatusUnprocessableEntity || !strings.Contains(body, "beta") {
+			t.Errorf("%s for Alpha: %d %s", name, status, body)
+		}
+		if status, body := submit("mill-beta"); status != http.StatusCreated {
+			t.Errorf("%s for Beta: %d %s", name, status, body)
+		}
+	}
 }

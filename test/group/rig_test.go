@@ -27,6 +27,7 @@ func newRig(t *testing.T) rig {
 	t.Parallel()
 	r := rig{webtest.New(t)}
 	r.Gateway.Formats = formats.All(nil)
+	r.Services.Submissions.Formats = r.Gateway.Formats
 	r.Handler = apiserver.New(r.Services).Router(nil)
 	r.apply(organisation("alpha", alpha), organisation("beta", beta), organisation("gamma", gamma), supplierOf("alpha", ""))
 	return r

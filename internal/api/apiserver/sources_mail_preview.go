@@ -54,7 +54,7 @@ func (c *call) needsApproval(p *partners.Partner, contents *mailpreview.Contents
 
 // foreseeMail adds the result of a dry run to a preview.
 func (c *call) foreseeMail(preview *api.MailPreview, p *partners.Partner, content []byte) error {
-	if !p.Active {
+	if !p.CanDeliver() {
 		preview.Errors = []string{"the partner is paused"}
 		return nil
 	}

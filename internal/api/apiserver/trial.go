@@ -74,7 +74,7 @@ func (c *call) tryPayload(p *partners.Partner, asked api.Trial) (*api.TrialDeliv
 		return &api.TrialDelivery{Status: http.StatusServiceUnavailable, Outcome: "refused",
 			Detail: paused.Error() + ", so the sender would be asked to retry"}
 	}
-	if !p.Active {
+	if !p.CanDeliver() {
 		return postponed(&gateway.Paused{Partner: p.ID}), nil
 	}
 	r, err := c.api.Foresee(c.ctx(), p, asked.MessageID, asked.Payload)

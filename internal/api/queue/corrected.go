@@ -2,6 +2,7 @@ package queue
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -110,7 +111,8 @@ func classOf(messageType string) string {
 
 // postedSince counts, by the index of each rejection, its awaited documents that the partner has posted from a later delivery. An
 // earlier document does not count, because the rejected one may be its correction. Test data corrects only test data. A duplicate
-// or held message counts if it was accepted under the key of the rejection.
+// or held message counts if it was accepted under the key of the rejection. The documents of another organisation are awaited
+// under its partner.
 func (s *Search) postedSince(ctx context.Context, list []rejection) (map[int]int, error) {
 	var places []int
 	var partners, types, classes, numbers, keys []string
@@ -119,7 +121,7 @@ func (s *Search) postedSince(ctx context.Context, list []rejection) (map[int]int
 	for i, r := range list {
 		for _, d := range awaitedDocuments(r) {
 			places = append(places, i)
-			partners = append(partners, r.Partner)
+			partners = append(partners, cmp.Or(r.Diagnosed.Owner, r.Partner))
 			types = append(types, d.Type)
 			classes = append(classes, classOf(d.Type))
 			numbers = append(numbers, d.Number)

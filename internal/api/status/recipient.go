@@ -56,11 +56,18 @@ func (r Reader) nameRecipient(d *api.Diagnosis, partner, text string) *api.Diagn
 		d.Summary = locale.Say("group.summary.unknown", recipient)
 		d.Remedy = locale.Say("group.remedy.unknown")
 		d.Page = api.Path("organisation")
+	case len(owners) > 1:
+		d.Summary = locale.Say("group.summary.shared", recipient, strings.Join(owners, ", "))
+		d.Remedy = locale.Say("group.remedy.shared")
+		d.Page = api.Path("organisation")
 	default:
 		d.Organisation = owners[0]
+		if i := slices.IndexFunc(m.senders, func(p *partners.Partner) bool { return p.Organisation == d.Organisation }); i >= 0 {
+			d.Owner = m.senders[i].ID
+		}
 		name := cmp.Or(r.Directory.Organisation(d.Organisation).Name, d.Organisation)
 		d.Summary = locale.Say("group.summary", name)
-		d.Remedy, d.Page = m.remedy(d.Organisation, name)
+		d.Remedy, d.Page = m.remedy(d.Organisation, name, d.Owner)
 	}
 	return d
 }
@@ -77,10 +84,9 @@ type misdirected struct {
 	hasKey  bool                // it is stored under the carrier, and cannot be re-evaluated for another partner
 }
 
-// remedy returns the next step, and the console's page for it.
-func (m misdirected) remedy(organisation, name string) (text, page string) {
-	i := slices.IndexFunc(m.senders, func(p *partners.Partner) bool { return p.Organisation == organisation })
-	if i < 0 {
+// remedy returns the next step, and the console's page for it. owner is the sender's partner in the organisation, or "".
+func (m misdirected) remedy(organisation, name, owner string) (text, page string) {
+	if owner == "" {
 		known := m.senders[0].ID
 		then := locale.Say("group.remedy.then_allow", m.carrier.ID)
 		if m.hasKey {
@@ -88,7 +94,7 @@ func (m misdirected) remedy(organisation, name string) (text, page string) {
 		}
 		return locale.Say("group.remedy.add", name, known, organisation) + " " + then, PageToAdd(known, organisation)
 	}
-	switch owner := m.senders[i].ID; {
+	switch {
 	case m.hasKey:
 		return locale.Say("group.remedy.resend", owner), ""
 	case owner == m.carrier.ID, slices.Contains(m.carrier.SpeaksFor, owner):

@@ -82,7 +82,8 @@ const longestDelivery = 10 * time.Minute
 //
 // A sender may give every payload the same transport ID. So the ID counts only if no other refused payload has it, and no
 // delivery had it before the refusal. Without a digest, payloads differ by their Request.Variant. The ID never counts if the
-// partner's IDs are unreliable, nor against the digest for a hub, which may resend only a part of a delivery.
+// partner's IDs are unreliable, nor against the digest for a hub, which may resend only a part of a delivery. A
+// delivery that a pause has postponed in part has not arrived.
 func (s Store) List(ctx context.Context, partner string, known []*partners.Partner) ([]*Stored, error) {
 	unreliable, hubs := []string{}, []string{}
 	for _, p := range known {
@@ -106,9 +107,10 @@ func (s Store) List(ctx context.Context, partner string, known []*partners.Partn
 				same_cause as (partition by partner_id, transport_id, reason, authenticated, paused_partner, has_content, digests)) as r
 		cross join lateral (
 			select max(d.received_at) as at from unnest(r.digests) as digest cross join lateral (
-				select partner_id, payload_sha256, verdict, received_at from delivery
+				select partner_id, payload_sha256, verdict, status, received_at from delivery
 				where substr(payload_sha256, 1, 7) = substr(digest, 1, 7) offset 0) as d
-			where d.partner_id = r.partner_id and d.payload_sha256 = digest and d.verdict <> 'refused') as by_digest
+			where d.partner_id = r.partner_id and d.payload_sha256 = digest and d.verdict <> 'refused'
+				and (r.paused_partner = '' or d.status <> 503)) as by_digest
 		cross join lateral (
 			select max(i.last_at) as at from inbox i
 			where r.transport_id <> '' and i.partner_id = r.partner_id and i.message_id = r.transport_id

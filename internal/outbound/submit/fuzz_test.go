@@ -21,6 +21,7 @@ func (d onePartner) Partner(string) *partners.Partner       { return d.partner }
 func (d onePartner) BySender(edi.Party) []*partners.Partner { return []*partners.Partner{d.partner} }
 func (d onePartner) IsOurs(string, edi.Party) bool          { return true }
 func (d onePartner) Addresses(string) []partners.Identifier { return d.partner.Identifiers }
+func (d onePartner) Addressed(...edi.Party) []string        { return []string{d.partner.Organisation} }
 
 // FuzzPrepare checks that any input is either refused, or becomes an interchange that is
 // accepted unchanged when it is submitted again, with a control number in every slot.

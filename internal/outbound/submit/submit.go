@@ -31,6 +31,7 @@ type Directory interface {
 	BySender(address edi.Party) []*partners.Partner
 	IsOurs(organisation string, address edi.Party) bool
 	Addresses(organisation string) []partners.Identifier
+	Addressed(forms ...edi.Party) []string
 }
 
 // Service accepts submissions. It is safe for concurrent use.

@@ -47,6 +47,7 @@ func (j *job) validate(ctx context.Context, text *edi.Payload) (*outbound.Prepar
 		if j.note(findings...); d == nil {
 			return nil
 		}
+		j.note(j.checkIssuer(ic, d, b)...)
 		j.checkGuide(ic, i, b)
 		if in.DocumentCount++; in.DocumentCount == 1 {
 			in.Type, in.Class, in.Number = ic.Messages[i].Type.Type, d.Class, d.Number

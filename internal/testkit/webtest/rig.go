@@ -129,7 +129,7 @@ func New(t *testing.T) *Rig {
 	ctx := t.Context()
 	log := slog.New(slog.NewTextHandler(&r.Logged, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	people, store := &accounts.Store{Pool: r.Pool}, &partners.Store{Pool: r.Pool, CheckGuide: guide.Faults, ReviewSwitch: payables.ReviewSwitch,
-		Subscribers: outbox.Subscribers}
+		Subscribers: outbox.Subscribers, HasDocuments: dedup.HasDocuments}
 	r.Directory = &partners.Directory{Store: store, Log: log}
 	if err := r.Directory.Load(ctx); err != nil {
 		t.Fatal(err)

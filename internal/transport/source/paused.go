@@ -18,7 +18,7 @@ const rescuedBytes = 64 << 20
 func (e *Env) postpone(ctx context.Context, r *Record, payload *edi.Payload, carrier *partners.Partner, paused *gateway.Paused) error {
 	refused := &RefusedError{ReasonPartnerPaused, carrier.ID, paused.Error()}
 	isBrokerMessage := r.Reader == nil
-	hasOtherSenders := len(e.Spec.Partners) > 1 || paused.Partner != carrier.ID
+	hasOtherSenders := len(e.Spec.Partners) > 1 || carrier.CanDeliver()
 	switch {
 	case isBrokerMessage && hasOtherSenders:
 		return refused

@@ -147,7 +147,7 @@ func (e *Env) deliver(ctx context.Context, r *Record, line *gateway.Line) (_ *ga
 		return nil, err
 	}
 	line.Partner = p.ID
-	if !p.Active {
+	if !p.CanDeliver() {
 		return nil, e.postpone(ctx, r, spooled.Payload, p, &gateway.Paused{Partner: p.ID})
 	}
 	if err := e.pace(ctx, p, r.turn); err != nil {
@@ -203,7 +203,7 @@ func (e *Env) pace(ctx context.Context, p *partners.Partner, turn *gateway.Turn)
 // checkOnlyPartner returns an error if the source has one partner, which cannot send at present.
 func (e *Env) checkOnlyPartner() error {
 	if ids := e.Spec.PartnerIDs(); len(ids) == 1 {
-		if p := e.Gateway.Partner(ids[0]); p == nil || !p.Active {
+		if p := e.Gateway.Partner(ids[0]); p == nil || !p.CanDeliver() {
 			return fmt.Errorf("partner %s %w", ids[0], errPartnerUnavailable)
 		}
 	}
