@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/recorded"
 	"github.com/edigw/edigw/internal/inbound/refusals"
+	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -117,4 +118,15 @@ func TestARestoreRepeatsOnlyTheProcessedPartOfAPostponedBatch(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.expectDocuments("mill-alpha 1")
+}
+
+func TestAPausedPartnersConnectionSendsForTheSameCompany(t *testing.T) {
+	r := newRig(t)
+	r.apply(strings.Replace(supplierOf("beta", "route: {via: mill-alpha}, send: {by: via}"), "mill-beta", "dune", 1),
+		supplierOf("alpha", "speaks_for: [dune], send: {by: folder}, state: paused"))
+	m := r.Submit("1", strings.NewReplacer(mill, beta, unknown, mill).Replace(invoic(unknown, "1")))
+	r.Dispatch("")
+	if m, err := r.Services.Submissions.Store.Get(t.Context(), m.ID); err != nil || m.Status != outbound.Delivered {
+		t.Errorf("got %+v, %v", m, err)
+	}
 }
