@@ -44,7 +44,7 @@ var openings = map[string]Opening{
 	"TRN": {Number: 2, After: "BPR"},                    // 820, 835
 	"W05": {Number: 2, Order: 3},                        // 940
 	"W06": {Number: 2, Date: 3, Order: 6},               // 943, 945
-	"W15": {Number: 2, Date: 1},                         // 947
+	"W15": {Number: 2, Date: 1, Purpose: 4},             // 947
 	"W17": {Number: 3, Date: 2},                         // 944
 }
 

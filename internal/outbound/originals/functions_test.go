@@ -54,6 +54,7 @@ func documentTypes() []documentType {
 		{name: "unmapped 850", settings: "types: [\"850\"]\n", x12: true, text: x12("PO", "850", "BEG*%s*SA*RE-1**20261127~CTT*0~")},
 		{name: "unmapped 861", settings: "types: [\"861\"]\n", x12: true, text: x12("RC", "861", "BRA*RE-1*20261127*%s*1~")},
 		{name: "unmapped 204", settings: "types: [\"204\"]\n", x12: true, text: x12("SM", "204", "B2**MILL**RE-1**PP~B2A*%s~")},
+		{name: "unmapped 947", settings: "types: [\"947\"]\n", x12: true, text: x12("AW", "947", "W15*20261127*RE-1**%s~")},
 	}
 }
 
