@@ -53,7 +53,8 @@ func backoff(n int) time.Duration { return lease.Backoff(n, time.Second, time.Mi
 // Interval returns how often Pass should run.
 func (w *Worker) Interval() time.Duration { return min(max(w.Delay/10, time.Second), time.Minute) }
 
-// Pass implements projection.Projection. It writes a few packs at most.
+// Pass implements projection.Projection. It writes a few packs at most. Between the attempts that follow a failure, it
+// returns projection.ErrWaiting.
 func (w *Worker) Pass(ctx context.Context) (more bool, err error) {
 	a := w.Archive
 	if a.Location == "" {
@@ -70,11 +71,11 @@ func (w *Worker) Pass(ctx context.Context) (more bool, err error) {
 	}
 	if tag.RowsAffected() == 0 {
 		w.rules = nil
-		return false, nil
+		return false, w.waitIfFailing(ctx)
 	}
 	permit, err := w.monitor.Admit(ctx, a.Pool, health.Job{Service: service, Revision: a.Location, Backoff: backoff})
 	if permit == nil {
-		return false, errors.Join(err, w.releaseLease(ctx))
+		return false, cmp.Or(errors.Join(err, w.releaseLease(ctx)), projection.ErrWaiting)
 	}
 	defer permit.Release(ctx)
 	if w.rules == nil {
@@ -91,6 +92,18 @@ func (w *Worker) Pass(ctx context.Context) (more bool, err error) {
 	}
 	w.rules = nil
 	return false, errors.Join(w.failure, w.endRound(ctx, permit))
+}
+
+// waitIfFailing returns projection.ErrWaiting if the latest attempt of any process has failed.
+func (w *Worker) waitIfFailing(ctx context.Context) error {
+	var failing bool
+	if err := w.Archive.Pool.QueryRow(ctx, `select exists (select from archive where failure <> '')`).Scan(&failing); err != nil {
+		return fmt.Errorf("read the state of the archive: %w", err)
+	}
+	if failing {
+		return projection.ErrWaiting
+	}
+	return nil
 }
 
 func (w *Worker) beginRound(ctx context.Context) error {

@@ -2,9 +2,11 @@ package scenarios_test
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"io"
+	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/purge"
 )
@@ -190,6 +193,33 @@ func TestAFailingStoreIsReportedAndStopsThePurge(t *testing.T) {
 	if s, err := r.archive.Status(t.Context()); err != nil || s.Failure != "" || s.Lag != 0 || r.count("payload") > 0 {
 		t.Errorf("status: %+v, %v", s, err)
 	}
+}
+
+func TestTheLogReportsARecoveryOnlyWhenTheStoreWorksAgain(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "unmounted")
+	r := newRig(t, dir, "")
+	r.invoice()
+	r.days(130)
+	var log strings.Builder
+	runner := projection.NewRunner(slog.New(slog.NewTextHandler(&log, nil)),
+		projection.Projection{Name: archive.Job, Pass: func(ctx context.Context) (bool, error) { return r.worker("one").Pass(ctx) }})
+	wantRecoveries := func(when string, want int) {
+		t.Helper()
+		if err := runner.CatchUp(t.Context(), archive.Job); err != nil || strings.Count(log.String(), "projection recovered") != want {
+			t.Errorf("%s: error %v, want %d recoveries in the log:\n%s", when, err, want, &log)
+		}
+	}
+	if err := runner.CatchUp(t.Context(), archive.Job); !errors.Is(err, archive.ErrUnavailable) {
+		t.Fatalf("the first pass: %v", err)
+	}
+	r.exec(`update service_health set due_at = now() + interval '1 minute'`)
+	wantRecoveries("before the next attempt", 0)
+	r.exec(`update archive set worker = 'two', lease_until = now() + interval '2 minutes'`)
+	wantRecoveries("during another gateway's attempt", 0)
+	r.must(os.Mkdir(dir, 0o700))
+	r.work()
+	wantRecoveries("after a successful attempt", 1)
 }
 
 func TestArchiveAndExportAreCheckedWithStandardTools(t *testing.T) {
