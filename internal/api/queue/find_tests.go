@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/platform/stagekey"
@@ -30,14 +31,21 @@ func findTests(ctx context.Context, s *Search) error {
 	if err != nil {
 		return err
 	}
+	repeats, err := s.dropRepeats(ctx, list, open)
+	if err != nil {
+		return err
+	}
 	known, err := s.allPartners(ctx)
 	for i, k := range list {
 		if len(open[i]) == 0 {
 			continue
 		}
-		item := Item{Count: len(open[i]), tests: open[i], records: []missing.Record{k.Record}, title: "queue." + s.kind.Name,
+		item := Item{Count: len(open[i]), tests: open[i], records: append(repeats[i], k.Record), title: "queue." + s.kind.Name,
 			QueueItem: api.QueueItem{ID: api.ItemID(s.kind.Name, k.Partner, k.ID), Kind: api.QueueWarning, Cause: s.kind.Name,
 				Risk: "medium", Partner: cmp.Or(k.entry.InTesting, k.Partner), Since: k.First, Page: api.Path("messages", k.Partner, k.entry.Key)}}
+		for _, r := range repeats[i] {
+			item.Last = later(item.Last, r.First)
+		}
 		item.list = api.WithQuery("/messages", "partner", k.Partner)
 		item.Number, item.More = open[i][0].Number, item.Count-1
 		if item.Partner != k.Partner {
@@ -122,6 +130,61 @@ func (s *Search) notLive(ctx context.Context, list []kept[missing.Tests]) ([][]m
 		open[i] = append(open[i], make([]missing.Document, k.entry.Omitted)...)
 	}
 	return open, nil
+}
+
+// dropRepeats removes the documents from open that an earlier record has too, because one arrival ends both. It returns, by the
+// index of that earlier record, the records that repeat its documents and have none of their own left.
+func (s *Search) dropRepeats(ctx context.Context, list []kept[missing.Tests], open [][]missing.Document) (map[int][]missing.Record, error) {
+	type name struct {
+		partner string
+		missing.Document
+	}
+	nameOf := func(record int, d missing.Document) name {
+		if d.Class != "" && d.Class != msgtype.Generic { // it may be resent in another format
+			d.Type = ""
+		}
+		return name{list[record].Partner, d}
+	}
+	var partners, keys []string
+	for i, k := range list {
+		if len(open[i]) > 0 {
+			partners = append(partners, k.Partner)
+			keys = append(keys, k.entry.Key)
+		}
+	}
+	issuers := map[[3]string]string{} // by partner, key and number
+	var at [3]string
+	var issuer string
+	if err := pgrows.Each(ctx, s.Documents.Pool, []any{&at[0], &at[1], &at[2], &issuer}, func() { issuers[at] = issuer }, `
+		select k.partner, k.key, d.* from unnest($1::text[], $2::text[]) as k (partner, key) cross join lateral (
+			select number, string_agg(distinct issuer_id, ' ' order by issuer_id) from document
+			where partner_id = k.partner collate "C" and message_id = k.key collate "C" and number || '' <> '' and issuer_id <> ''
+			group by 1) as d`, partners, keys); err != nil {
+		return nil, fmt.Errorf("read the issuers of test documents: %w", err)
+	}
+	first := map[name][]int{} // the records that count a document, one for each issuer
+	repeats := map[int][]missing.Record{}
+	for i, k := range list {
+		original := -1
+		open[i] = slices.DeleteFunc(open[i], func(d missing.Document) bool {
+			issuerIn := func(record int) string { return issuers[[3]string{k.Partner, list[record].entry.Key, d.Number}] }
+			for _, earlier := range first[nameOf(i, d)] {
+				sameIssuer := issuerIn(earlier) == issuerIn(i) || issuerIn(earlier) == "" || issuerIn(i) == ""
+				if earlier != i && sameIssuer {
+					original = earlier
+					return true
+				}
+			}
+			if d.Number != "" {
+				first[nameOf(i, d)] = append(first[nameOf(i, d)], i)
+			}
+			return false
+		})
+		if original >= 0 && len(open[i]) == 0 {
+			repeats[original] = append(repeats[original], k.Record)
+		}
+	}
+	return repeats, nil
 }
 
 // maxUnmarked limits the documents that Unmarked names.

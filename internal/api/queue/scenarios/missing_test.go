@@ -187,6 +187,29 @@ func TestOnlyTheSameDocumentEndsTestData(t *testing.T) {
 	r.wantRows("test_flagged", "medium 2")
 }
 
+func TestADocumentThatIsResentDuringTheTestingStageCountsOnce(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.addInTesting("cove", "")
+	again := func(reference int, changes ...string) string {
+		return invoice("cove", reference, append(changes, fmt.Sprintf("RE-%d+9", reference), "RE-1+9")...)
+	}
+	r.Receive("cove", "", invoice("cove", 1))
+	r.Receive("cove", "", invoice("cove", 2))
+	r.Receive("cove", "", again(3))
+	r.wantRows("testing_stage", "medium 2")
+	if got := r.unmarked("cove"); got != "2 INVOIC RE-1 INVOIC RE-2" {
+		t.Errorf("going live leaves %q behind", got)
+	}
+	r.Receive("cove", "", again(4, "NAD+SU+"+senders["cove"], "NAD+SU+9520001000065")) // another supplier's RE-1
+	r.wantRows("testing_stage", "medium 3")
+	r.purge()
+	r.wantRows("testing_stage", "medium 3")
+	r.goLive("cove")
+	r.Receive("cove", "", again(5))
+	r.wantRows("testing_stage", "medium 2")
+}
+
 func TestAHubInTestingIsOneRowForAllItsSuppliers(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
