@@ -50,7 +50,7 @@ type Stored struct {
 
 	AS4 *header.Correlation `json:"as4,omitempty"` // nil unless it arrived over AS4
 
-	// InvoiceStatus is set only in an export, if the invoice is "blocked" or "rejected".
+	// InvoiceStatus is set if the invoice is "blocked" or "rejected", except in a document that an event contains.
 	InvoiceStatus string `json:"invoice_status,omitempty"`
 
 	Document

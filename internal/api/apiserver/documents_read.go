@@ -62,8 +62,16 @@ func (c *call) replyDocument(id uuid.UUID, rows docread.Range, patient bool) err
 		to.Releases = append(to.Releases, release)
 		return c.reply(http.StatusOK, page)
 	}
+	invoices, err := c.status().Invoices().Of(c.ctx(), id)
+	if err != nil {
+		return err
+	}
+	style := apiStyle
+	if invoice := invoices[id]; invoice != nil {
+		style.InvoiceStatus = StoppedStatus(invoice.Status)
+	}
 	return c.api.SendDocument(c.w, c.r, func(out *docread.Output) error {
-		return reader.JSON(c.ctx(), out, partner, id, rows, apiStyle)
+		return reader.JSON(c.ctx(), out, partner, id, rows, style)
 	}, "Content-Type", "application/json", "Link", "<"+api.Prefix+schemaPath+`>; rel="describedby"`) // JSON Schema core §9.5.1.1
 }
 

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"path"
 	"regexp"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -74,6 +76,23 @@ func TestUBLExportOmitsOrMarksInvoicesByTheirFunction(t *testing.T) {
 	wantUBL(r, "&live=true", current...)
 	wantUBL(r, "&include_void=true", append(current,
 		"acme/void/S-2 VOID", "acme/void/S-3 VOID", "acme/void/S-4 VOID", "acme/void/S-5 VOID", "acme/void/S-6 VOID")...)
+}
+
+func TestADocumentShowsThatItsInvoiceIsBlockedOrRejected(t *testing.T) {
+	r := newRig(t)
+	billThrice(r)
+	var list api.Page[api.DocumentItem]
+	r.Get(accounts.Viewer, "/documents", &list)
+	got := map[string][2]string{}
+	for _, item := range list.Items {
+		var d documents.Stored
+		r.Get(accounts.Consumer, "/documents/"+item.ID.String(), &d)
+		got[d.Number] = [2]string{item.Invoice.Status, d.InvoiceStatus}
+	}
+	want := map[string][2]string{"RE-1": {"released", ""}, "RE-2": {"blocked", "blocked"}, "RE-3": {"rejected", "rejected"}}
+	if !maps.Equal(got, want) {
+		t.Errorf("the list and the documents have the statuses %q, want %q", got, want)
+	}
 }
 
 func TestExportsShowThatAnInvoiceIsBlockedOrRejected(t *testing.T) {
