@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 )
 
 // A translator gets only the partner's files. If a document ends without a file that says so, because an operator has
@@ -48,6 +49,10 @@ func reversalFor(r *Record) error {
 // or has the partner's own replacement or cancellation. The rejection that follows from an ending needs no second reversal.
 func (l *leasedStream) checkEnding(ctx context.Context, r *Record) error {
 	e, s := endingOf(r), l.streams
+	mayHave, err := l.recallDelivery(ctx, e.Document)
+	if err != nil {
+		return err
+	}
 	tag, err := s.Pool.Exec(ctx, `
 		update original_invoice set state = 'void'
 		where partner_id = $1 and subscription = $2 and document_id = $3 and state in ('withheld', 'void')`,
@@ -55,11 +60,15 @@ func (l *leasedStream) checkEnding(ctx context.Context, r *Record) error {
 	if err != nil {
 		return fmt.Errorf("end the withheld invoice %s: %w", e.Document, err)
 	}
-	if tag.RowsAffected() > 0 || r.Type == PaymentRejected && e.DecidedBy == "" {
+	if neverSent := tag.RowsAffected() > 0 && !mayHave; neverSent || r.Type == PaymentRejected && e.DecidedBy == "" {
 		return nil
 	}
 	announced := false
-	if r.Type == DocumentSuperseded { // an event gets its ID after its document
+	if r.Type == DocumentSuperseded {
+		if _, err := l.recallDelivery(ctx, e.By); err != nil {
+			return err
+		}
+		// An event gets its ID after its document.
 		if err := s.Pool.QueryRow(ctx, `
 			select exists (
 				select from outbox
@@ -76,5 +85,44 @@ func (l *leasedStream) checkEnding(ctx context.Context, r *Record) error {
 	if announced {
 		return nil
 	}
+	if mayHave {
+		return fmt.Errorf("if the translator got it before the restore: %w", reversalFor(r))
+	}
 	return reversalFor(r)
+}
+
+// recallDelivery corrects the state of an invoice that counts as withheld only because a restore has removed the record of its
+// delivery. It reports whether the sink cannot tell if that is so.
+func (l *leasedStream) recallDelivery(ctx context.Context, document uuid.UUID) (uncertain bool, err error) {
+	s := l.streams
+	if s.Sink.Delivered == nil {
+		return false, nil
+	}
+	p, m := &Posting{}, PostedMessage{document: document, state: stateSeparate}
+	var digest []byte
+	err = s.Pool.QueryRow(ctx, `
+		select i.event_id, body ->> 'message_id', decode(body ->> 'message_sha256', 'hex'), `+stableID+`
+		from original_invoice i cross join lateral (
+			select body, stable_id from outbox where partner_id = $1 and event_id = i.event_id limit 1) as o
+		where i.partner_id = $1 and i.subscription = $2 and i.document_id = $3 and i.state in ('withheld', 'void')`,
+		l.partner, s.Spec.Name, document).Scan(&m.event, &p.MessageID, &digest, &m.StableID)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("read the withheld invoice %s: %w", document, err)
+	}
+	copy(m.SHA256[:], digest)
+	p.Messages = []PostedMessage{m}
+	r := &Record{Posting: p}
+	r.ID = m.event
+	r.Partner = l.partner
+	delivered, err := s.Sink.Delivered(ctx, l.partner, []*Record{r})
+	if errors.Is(err, ErrUncertain) {
+		return true, nil
+	}
+	if err != nil || len(delivered) == 0 {
+		return false, err
+	}
+	return false, l.storeStates(ctx, r, []*PostedMessage{&m})
 }
