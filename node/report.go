@@ -60,10 +60,11 @@ type Report struct {
 	// Decisions lists the latest 20,000 decisions that restores have removed, from the receipt logs of all gateways.
 	Decisions []Decision `json:"decisions,omitempty"`
 
-	// RestoredAt is when the latest restore of the last 30 days was detected, even if no data directory has a record of it.
+	// RestoredAt is when the latest restore was detected, even if no data directory has a record of it. After 30 days, it is
+	// set only while originals are unreplayed.
 	RestoredAt *time.Time `json:"restored_at,omitempty"`
 	Warning    string     `json:"warning,omitempty"` // about receipt logs that are missing while outbound delivery is paused
-	// Uncovered describes the periods of the last 30 days that no receipt log covers. Missing does not count their messages.
+	// Uncovered describes the periods that no receipt log covers. Missing does not count their messages.
 	Uncovered string `json:"uncovered,omitempty"`
 
 	ArchiveError string `json:"archive_error,omitempty"` // why the archive cannot be replayed

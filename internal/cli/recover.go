@@ -18,15 +18,26 @@ type recoveryCommand struct {
 	Show      recoveryShow      `cmd:"" help:"List received messages and outbound submissions that are missing after a restore."`
 	Replay    recoveryReplay    `cmd:"" help:"Receive the archived originals that wait for an operator after a restore."`
 	Originals recoveryOriginals `cmd:"" help:"Deliver or skip the files that a translator may have taken before a restore."`
-	Close     recoveryClose     `cmd:"" help:"Stop waiting for the missing messages of a partner."`
+	Close     recoveryClose     `cmd:"" help:"Stop waiting for the missing messages of a partner, or for lost imports."`
 }
 
 type recoveryClose struct {
-	Partner string `arg:"" help:"The partner's ID."`
+	Partner string `arg:"" optional:"" help:"The partner's ID."`
+	Imports bool   `help:"Do without the lost imports of ERP records and of a previous gateway's numbers."`
 	connection
 }
 
 func (c *recoveryClose) Run(a *app) error {
+	if c.Imports == (c.Partner != "") {
+		return usage.Errorf("name either a partner or --imports")
+	}
+	if c.Imports {
+		if _, err := a.call(c.connection, http.MethodPost, "/recovery/imports/close", nil, nil, nil); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintln(a.stdout, "New invoices no longer wait for lost imports.")
+		return err
+	}
 	if _, err := a.call(c.connection, http.MethodPost, "/recovery/partners/"+url.PathEscape(c.Partner)+"/close", nil, nil, nil); err != nil {
 		return err
 	}

@@ -156,6 +156,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 		"POST /recovery/originals":                    {{"POST", "/recovery/originals", "application/json", `{"decision": "deliver"}`}, {"POST", "/recovery/originals", "application/json", `{"decision": "skip", "files": 3}`}},
 		"POST /recovery/replay":                       {{"POST", "/recovery/replay?partner=acme", "", ""}, {"POST", "/recovery/replay?partner=nobody", "", ""}},
 		"POST /recovery/partners/{partner}/close":     {{"POST", "/recovery/partners/acme/close", "", ""}, {"POST", "/recovery/partners/nobody/close", "", ""}},
+		"POST /recovery/imports/close":                {{"POST", "/recovery/imports/close", "", ""}},
 		"GET /archive":                                {{"GET", "/archive", "", ""}},
 		"POST /archive/verify":                        {{"POST", "/archive/verify", "", ""}, {"POST", "/archive/verify?partner=nobody", "", ""}},
 		"POST /archive/reindex":                       {{"POST", "/archive/reindex", "", ""}},

@@ -1,9 +1,12 @@
 package apiserver
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
@@ -25,8 +28,16 @@ var recoveryRoutes = []Route{{
 	id: "closeRecovery", do: (*call).closeRecovery,
 	summary: "Stop waiting for a partner's missing messages",
 	description: "The partner's invoices are checked again without the messages that a restore has removed, although one " +
-		"of those may have cancelled or limited them. Its archived originals are no longer listed or replayed.",
+		"of those may have cancelled or limited them. Its archived originals are no longer listed or replayed, and " +
+		"lost order changes no longer block its new invoices.",
 	response: noContent("The partner has no missing messages"),
+}, {
+	Method: http.MethodPost, Path: "/recovery/imports/close", Role: accounts.Admin, amounts: noAmounts,
+	id: "closeImportRecovery", do: (*call).closeImportRecovery,
+	summary: "Stop waiting for the imports that a restore has removed",
+	description: "New invoices are checked without the lost imports of ERP records and of a previous gateway's numbers, " +
+		"although those may have shown that an invoice is a duplicate.",
+	response: noContent("The decision is recorded, and takes effect within seconds"),
 }, {
 	Method: http.MethodPost, Path: "/recovery/replay", Role: accounts.Admin, amounts: noAmounts,
 	id: "replayArchive", do: (*call).replayArchive, Query: []Parameter{{"partner", Text, nil, "Replay only this partner's originals"}},
@@ -70,6 +81,16 @@ func (c *call) closeRecovery() error {
 		return err
 	}
 	if err := c.api.EndRecoveryWait(c.ctx(), c.who, partner); err != nil {
+		return err
+	}
+	c.w.WriteHeader(http.StatusNoContent)
+	return nil
+}
+
+// closeImportRecovery only writes the audit entry, which the recovery follows.
+func (c *call) closeImportRecovery() error {
+	entry := accounts.Entry{Action: api.ImportsClosed, Subject: "imports"}
+	if err := c.api.Change(c.ctx(), c.who, entry, struct{}{}, func(context.Context, pgx.Tx) error { return nil }); err != nil {
 		return err
 	}
 	c.w.WriteHeader(http.StatusNoContent)

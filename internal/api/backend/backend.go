@@ -142,7 +142,7 @@ type Services struct {
 	// Recover finds messages that were acknowledged since the given time, or since the last restore, and are missing
 	// from the database.
 	Recover func(ctx context.Context, since *time.Time) (*node.Report, error)
-	// EndRecoveryWait gives up the messages that a partner has yet to resend after a restore, and audits that if there are any.
+	// EndRecoveryWait gives up the messages that a partner has yet to resend after a restore, and audits that.
 	EndRecoveryWait func(ctx context.Context, by accounts.Identity, partner string) error
 	// ReplayArchive receives the archived originals that a restore has removed, of one partner or, if it is "", of all.
 	ReplayArchive func(ctx context.Context, by accounts.Identity, partner string) error

@@ -20,6 +20,7 @@ type LostEvidence struct {
 
 const (
 	inheritedNote = " (Found before a restore or a move to another organisation.)"
+	giveUpImports = "To do without the import, run `edigw database recovery close --imports`."
 	// temporary begins the facts of a reason that ends when a partner has resent something.
 	temporary = "resend "
 )
@@ -110,7 +111,8 @@ func (a *assessment) addLostEvidence(x *Payment, e *Evidence) {
 			}
 		case r.Kind == KindNumbers: // a later import is not compared with this invoice
 			if isNew(r) {
-				e.doubt(because(EvidenceLost, "A restore has removed the import of %s. Repeat it, and look for this invoice in the ERP.", r.Number))
+				e.doubt(because(EvidenceLost, "A restore has removed the import of %s. Repeat it, and look for this invoice in the ERP. "+
+					giveUpImports, r.Number))
 			}
 		case r.Kind == KindSetting:
 			e.doubt(because(EvidenceLost, "A restore has removed a change of %s. Repeat it, and check this invoice against it.", r.Number))
@@ -121,7 +123,8 @@ func (a *assessment) addLostEvidence(x *Payment, e *Evidence) {
 			}
 		case r.Kind == KindBooks:
 			if !r.settled && (r.Organisation == "" || hasBelongedTo(a.partners[x.Partner], r.Organisation)) {
-				e.doubt(untilResent("A restore has removed the import of " + r.Number + ". It is checked again when that has been repeated."))
+				e.doubt(untilResent("A restore has removed the import of " + r.Number + ". It is checked again when that has been repeated. " +
+					giveUpImports))
 			}
 		case r.Kind == KindOrder && r.Number != "":
 			e.doubt(because(EvidenceLost, "A restore has removed order %s as it was sent. Compare the invoice with the ERP's order.", r.Number))
@@ -163,7 +166,8 @@ func (a *assessment) addPartnerLoss(x *Payment, e *Evidence, r *lostRecord) {
 	}
 	if r.Kind == KindOrder {
 		if e.Order != chain.NoOrder {
-			e.doubt(because(EvidenceLost, "A restore has removed an order change for partner %s. Compare the invoice with the ERP's order.", r.Partner))
+			e.doubt(because(EvidenceLost, "A restore has removed an order change for partner %s. Compare the invoice with the ERP's order. "+
+				"To stop blocking new invoices, run `edigw database recovery close %[1]s`.", r.Partner))
 		}
 		return
 	}
@@ -175,7 +179,7 @@ func (a *assessment) addPartnerLoss(x *Payment, e *Evidence, r *lostRecord) {
 	e.Debt.ArrivalOrderLost = !x.WasReleased
 	if !r.settled {
 		e.doubt(untilResent("A restore has removed messages from partner " + r.Partner + ", which may cancel or limit this invoice. " +
-			"It is checked again when they have been resent."))
+			"It is checked again when they have been resent, or after `edigw database recovery close " + r.Partner + "`."))
 	}
 }
 

@@ -152,15 +152,17 @@ func (s *Store) UnloggedSince(ctx context.Context, since time.Time) (unlogged bo
 	return unlogged, nil
 }
 
-// Settle ends the wait for missing messages or an import, if done, which runs in the same transaction, returns true.
+// Settle ends the wait for missing messages, an order change or an import, if done, which runs in the same transaction, returns
+// true. A wait that has already ended keeps its end.
 func (s *Store) Settle(ctx context.Context, r *Record, done func(pgx.Tx) (bool, error)) error {
 	return s.withAllLocks(ctx, func(tx pgx.Tx, b *pgx.Batch) error {
 		if complete, err := done(tx); err != nil || !complete {
 			return err
 		}
 		b.Queue(`
-			update payment_lost set settled = true, record = record || jsonb_build_object('until', $2::text) where record_id = $1`,
-			r.id(), s.Now().Format(time.RFC3339Nano))
+			update payment_lost set settled = true,
+				record = record || jsonb_build_object('until', least((record ->> 'until')::timestamptz, $2))
+			where record_id = $1`, r.id(), s.Now())
 		b.Queue(`update payment set due = true where attention and reasons @> '[{"code": "` + EvidenceLost + `"}]' and not due`)
 		return nil
 	})

@@ -169,7 +169,7 @@ func (k *Keeper) ReplayArchive(ctx context.Context, partner string) error {
 		return err
 	}
 	if p == nil {
-		return notYet("there is nothing to replay: that needs a bucket or folder archive, and a restore in the last 30 days")
+		return notYet("there is nothing to replay: that needs a bucket or folder archive, and a restore")
 	}
 	a := &attempt{Keeper: k, period: p, requested: func(id string) bool { return partner == "" || id == partner }}
 	if err = k.attemptReplay(ctx, a); a.unreadable != nil {

@@ -38,13 +38,16 @@ func (p *period) isAutomatic(pause outbox.Hold) bool {
 	return p.Resumed || !wasResumed(pause, p.RestoredAt)
 }
 
-// lostPeriod returns nil unless there is an archive and a recent restore.
+// lostPeriod returns nil unless there is an archive and a restore.
 func (k *Keeper) lostPeriod(ctx context.Context) (*period, error) {
 	if k.Archive == nil {
 		return nil, nil
 	}
 	restored, err := outbound.LastRestore(ctx, k.Pool)
-	if err != nil || k.Now().Sub(restored) > resendPeriod {
+	if err != nil {
+		return nil, err
+	}
+	if followed, err := k.isFollowed(ctx, restored); !followed {
 		return nil, err
 	}
 	pause, err := outbox.Outgoing{Pool: k.Pool}.Standing(ctx)
@@ -84,8 +87,12 @@ func (k *Keeper) beginPeriod(ctx context.Context, earlier *period, restored time
 	if err != nil {
 		return err
 	}
+	followed, err := k.isFollowed(ctx, earlier.RestoredAt)
+	if err != nil {
+		return err
+	}
 	var unfinished *time.Time
-	if !earlier.Finished && earlier.isAutomatic(pause) && restored.Sub(earlier.RestoredAt) < resendPeriod {
+	if followed && !earlier.Finished && earlier.isAutomatic(pause) {
 		unfinished = earlier.Since
 	}
 	if _, err := k.Pool.Exec(ctx, `

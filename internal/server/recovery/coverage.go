@@ -21,7 +21,7 @@ const askAllPartners = "ask all partners to resend the messages of that period; 
 // Coverage says for which time the data directories can show that no message is missing.
 type Coverage struct {
 	Checked   time.Time // the latest checkpoint of any gateway; zero if none has run
-	Uncovered string    // describes the unlogged periods of recent restores and of new data directories, or is empty
+	Uncovered string    // describes the unlogged periods of restores and of new data directories, or is empty
 	// Item is the ID of the queue item about new data directories, or "". Once it is dismissed, Uncovered omits its period.
 	Item string
 }
@@ -38,6 +38,11 @@ func (k *Keeper) Coverage(ctx context.Context) (c Coverage, err error) {
 		return c, err
 	}
 	c.Checked = gateways[0].MarkedAt
+	if restore == nil {
+		if restore, err = k.undismissedGap(ctx); err != nil {
+			return c, err
+		}
+	}
 	var sentences []string
 	if restore != nil {
 		remedy := "Unless you have done so, " + askAllPartners
@@ -65,6 +70,18 @@ func (k *Keeper) Coverage(ctx context.Context) (c Coverage, err error) {
 	}
 	c.Uncovered = strings.Join(sentences, ". ")
 	return c, nil
+}
+
+// undismissedGap returns the unlogged period of a restore of any age while the work queue has its item, or nil.
+func (k *Keeper) undismissedGap(ctx context.Context) (*gap, error) {
+	losses, err := k.lossesOfRestores(ctx)
+	if err != nil || len(losses) == 0 || losses[0].Partner != "" { // it sorts first
+		return nil, err
+	}
+	if dismissed, err := k.isDismissed(ctx, losses[0]); err != nil || dismissed {
+		return nil, err
+	}
+	return k.recordedGap(ctx, losses[0].RestoredAt.Add(-resendPeriod))
 }
 
 // gatewaysAndRestoreGap returns all gateways, with the latest checkpoint first, and the gap of the recent restores or nil.
@@ -137,6 +154,11 @@ func (k *Keeper) gapOfRestores(ctx context.Context, all *node.Report, earliest t
 	if g, err := k.gapOfOthers(ctx, awaited); g != nil || err != nil {
 		return g, err
 	}
+	return k.recordedGap(ctx, earliest)
+}
+
+// recordedGap spans the recorded gaps of the restores since earliest, or returns nil.
+func (k *Keeper) recordedGap(ctx context.Context, earliest time.Time) (*gap, error) {
 	var from, until *time.Time
 	if err := k.Pool.QueryRow(ctx, `select min(since), max(until) from recovery_gap where restored_at > $1`,
 		earliest).Scan(&from, &until); err != nil {

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/projection/lost"
 )
 
@@ -35,8 +35,8 @@ func importOf(e accounts.Entry) string {
 }
 
 // importLoss returns the loss that blocks invoices while the import d is missing.
-func importLoss(d *decision, destinations []lost.Destination, detected time.Time) lost.Loss {
-	r := lost.Loss{Kind: lost.Numbers, At: d.At, Number: d.Import, Until: detected.Add(resendPeriod)}
+func importLoss(d *decision, destinations []lost.Destination) lost.Loss {
+	r := lost.Loss{Kind: lost.Numbers, At: d.At, Number: d.Import}
 	if d.Action == booksLoaded {
 		r.Kind = lost.Books
 	}
@@ -46,9 +46,9 @@ func importLoss(d *decision, destinations []lost.Destination, detected time.Time
 	return r
 }
 
-// followImport ends the wait for a lost import once it has been repeated, or an administrator has ended the recovery.
+// followImport ends the wait for a lost import once it has been repeated, or an administrator has given it up.
 func (k *Keeper) followImport(ctx context.Context, d *decision) error {
-	entries, err := accounts.AuditSince(ctx, k.Pool, d.At, d.Action+"|erp_destination.recovered", nil)
+	entries, err := accounts.AuditSince(ctx, k.Pool, d.At, d.Action+"|erp_destination.recovered|"+api.ImportsClosed, nil)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,8 @@ func (k *Keeper) followImport(ctx context.Context, d *decision) error {
 	if !slices.ContainsFunc(entries, func(e accounts.Entry) bool { return e.Action == d.Action && importOf(e) == d.Import }) {
 		outcome = listed
 		if !slices.ContainsFunc(entries, func(e accounts.Entry) bool {
-			return e.Action != d.Action && (e.Subject == d.Subject || d.Action == keysImported)
+			concernsImport := e.Action == api.ImportsClosed || e.Subject == d.Subject || d.Action == keysImported
+			return e.Action != d.Action && concernsImport
 		}) {
 			return nil
 		}
@@ -64,7 +65,7 @@ func (k *Keeper) followImport(ctx context.Context, d *decision) error {
 	if err := k.CatchUp(ctx); err != nil {
 		return err
 	}
-	return k.Invoices.Settle(ctx, importLoss(d, nil, d.At), func(tx pgx.Tx) (bool, error) {
+	return k.Invoices.Settle(ctx, importLoss(d, nil), func(tx pgx.Tx) (bool, error) {
 		return true, finish(ctx, tx, outcome, d.ID)
 	})
 }

@@ -53,6 +53,18 @@ func (k *Keeper) earliestListed(ctx context.Context) (time.Time, error) {
 	return cursor.Started.Add(-resendPeriod), err
 }
 
+// isFollowed reports whether the open work of a restore is still followed up; see earliestListed. restored may be zero.
+func (k *Keeper) isFollowed(ctx context.Context, restored time.Time) (bool, error) {
+	if restored.IsZero() {
+		return false, nil
+	}
+	if k.Now().Sub(restored) <= resendPeriod {
+		return true, nil
+	}
+	earliest, err := k.earliestListed(ctx)
+	return err == nil && !restored.Before(earliest), err
+}
+
 func (k *Keeper) isDismissed(ctx context.Context, l backend.Loss) (bool, error) {
 	audit := accounts.Store{Pool: k.Pool}
 	dismissals, err := audit.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: l.ItemID(), Limit: 1})

@@ -21,7 +21,6 @@ import (
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/platform/stagekey"
 	"github.com/edigw/edigw/internal/projection/lost"
-	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/receiptlog"
 )
 
@@ -112,8 +111,7 @@ func (k *Keeper) replayMessages(ctx context.Context, since, detected time.Time) 
 				SHA256: fmt.Sprintf("%x", m.SHA256)})
 			if !seen[m.Partner] {
 				seen[m.Partner] = true
-				losses = append(losses, lost.Loss{Kind: lost.Messages, At: detected, Partner: m.Partner,
-					Until: detected.Add(resendPeriod)})
+				losses = append(losses, lost.Loss{Kind: lost.Messages, At: detected, Partner: m.Partner})
 			}
 		}
 		// The block comes first, because nothing would lift it if its messages had already been crossed off.
@@ -197,31 +195,28 @@ func (k *Keeper) AwaitedPartners(ctx context.Context) ([]string, error) {
 	return list, nil
 }
 
-// EndWait gives up the messages that a partner has yet to resend, and its originals that have not been replayed. If there are
-// any, audit runs in the transaction that lifts their block.
+// EndWait gives up the messages that a partner has yet to resend, its originals that have not been replayed, and the lost
+// order changes that were sent to it. audit runs in the transaction that lifts the block of the messages.
 func (k *Keeper) EndWait(ctx context.Context, partner string, audit func(tx pgx.Tx, messages int) error) error {
 	if _, _, err := k.replayOnce(ctx); err != nil {
 		return err
 	}
-	a, err := k.checkArchiveReplayed(ctx)
-	if err != nil {
+	if _, err := k.checkArchiveReplayed(ctx); err != nil {
 		return err
 	}
-	originals, err := k.unreplayed(ctx, a)
-	if err != nil {
-		return err
-	}
-	hasOriginals := slices.ContainsFunc(originals, func(u node.Unreplayed) bool { return u.Partner == partner })
 	if read, err := k.awaitChecks(ctx, []string{partner}); err != nil || len(read) == 0 {
 		return cmp.Or(err, notYet("the messages that the partner has resent are still being checked; try again shortly"))
 	}
-	return k.Invoices.Settle(ctx, lost.Loss{Kind: lost.Messages, Partner: partner}, func(tx pgx.Tx) (bool, error) {
+	if err := k.Invoices.Settle(ctx, lost.Loss{Kind: lost.Messages, Partner: partner}, func(tx pgx.Tx) (bool, error) {
 		tag, err := tx.Exec(ctx, `delete from recovery_message where partner_id = $1`, partner)
-		if err != nil || tag.RowsAffected() == 0 && !hasOriginals {
+		if err != nil {
 			return false, err
 		}
 		return true, audit(tx, int(tag.RowsAffected()))
-	})
+	}); err != nil {
+		return err
+	}
+	return k.Invoices.Settle(ctx, lost.Loss{Kind: lost.Order, Partner: partner}, func(pgx.Tx) (bool, error) { return true, nil })
 }
 
 // followRestore acts only after a restore. It follows Ready, so every gateway has replayed its log, or the gap has

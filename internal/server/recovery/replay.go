@@ -26,7 +26,7 @@ import (
 
 const (
 	batchSize = 1000
-	// resendPeriod is how long after a restore a partner's missing messages block its new invoices.
+	// resendPeriod is how long after a restore any partner may be resending, even if none of its messages is known to be missing.
 	resendPeriod = 30 * 24 * time.Hour
 	// pollTimeout limits each wait for a projection or another gateway.
 	pollTimeout = 10 * time.Second
@@ -203,7 +203,7 @@ func (k *Keeper) replayDecisions(ctx context.Context, since, detected time.Time)
 				d.Outcome = waiting
 			}
 			if d.Import != "" {
-				losses = append(losses, importLoss(d, destinations, detected))
+				losses = append(losses, importLoss(d, destinations))
 			}
 			for _, digest := range d.Refused {
 				losses = append(losses, lost.Loss{Kind: lost.Refusal, At: d.At, Partner: d.Partner,
@@ -237,8 +237,7 @@ func (k *Keeper) replayOrders(ctx context.Context, since, detected time.Time) er
 			switch class, number, _ := strings.Cut(form, " "); class {
 			case msgtype.Order:
 				r.Number = number
-			case msgtype.OrderChange:
-				r.Until = detected.Add(resendPeriod)
+			case msgtype.OrderChange: // it may concern any order, until EndWait
 			default:
 				continue
 			}

@@ -47,10 +47,10 @@ func (k *Keeper) Report(ctx context.Context, since *time.Time) (*node.Report, er
 			return nil, err
 		}
 	}
-	if err := k.addRestore(ctx, report); err != nil {
+	originals, err := k.unreplayed(ctx, a)
+	if err != nil {
 		return nil, err
 	}
-	originals, err := k.unreplayed(ctx, a)
 	report.Unreplayed = len(originals)
 	report.Originals = originals[:min(len(originals), maxListed)]
 	switch {
@@ -62,11 +62,11 @@ func (k *Keeper) Report(ctx context.Context, since *time.Time) (*node.Report, er
 	default:
 		report.ArchiveEmpty = a.isEmpty() && report.Missing > 0
 	}
-	return report, err
+	return report, k.addRestore(ctx, report)
 }
 
-// addRestore adds the periods that no receipt log covers, and the latest restore. The database knows both even if no data
-// directory does.
+// addRestore adds the periods that no receipt log covers, and the latest restore if it is recent or has left originals. The
+// database knows both even if no data directory does.
 func (k *Keeper) addRestore(ctx context.Context, report *node.Report) error {
 	coverage, err := k.Coverage(ctx)
 	if err != nil {
@@ -74,7 +74,7 @@ func (k *Keeper) addRestore(ctx context.Context, report *node.Report) error {
 	}
 	report.Uncovered = coverage.Uncovered
 	restored, err := outbound.LastRestore(ctx, k.Pool)
-	if err != nil || k.Now().Sub(restored) > resendPeriod {
+	if err != nil || k.Now().Sub(restored) > resendPeriod && report.Unreplayed == 0 {
 		return err
 	}
 	report.RestoredAt = &restored

@@ -166,6 +166,7 @@ var rules = map[string]rule{
 	"outgoing.confirmed":           ofOneRestore,
 	"outgoing.held":                ofOneRestore,
 	"recovery.closed":              ofOneRestore,
+	"recovery.imports_closed":      ofOneRestore,
 	"recovery.originals_delivered": ofOneRestore,
 	"recovery.originals_skipped":   ofOneRestore,
 	"recovery.replayed":            ofOneRestore,

@@ -43,7 +43,7 @@ func (k *Keeper) resendersAfter(ctx context.Context, restored time.Time) (r rese
 	if k.Now().Sub(restored) <= resendPeriod {
 		return resenders{all: true}, nil
 	}
-	if earliest, err := k.earliestListed(ctx); err != nil || restored.Before(earliest) {
+	if followed, err := k.isFollowed(ctx, restored); !followed {
 		return r, err
 	}
 	losses, err := k.lossesOfRestores(ctx) // first, because a return replaces a loss with its mark
