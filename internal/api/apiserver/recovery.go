@@ -1,12 +1,9 @@
 package apiserver
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"time"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
@@ -89,8 +86,8 @@ func (c *call) closeRecovery() error {
 
 // closeImportRecovery only writes the audit entry, which the recovery follows.
 func (c *call) closeImportRecovery() error {
-	entry := accounts.Entry{Action: api.ImportsClosed, Subject: "imports"}
-	if err := c.api.Change(c.ctx(), c.who, entry, struct{}{}, func(context.Context, pgx.Tx) error { return nil }); err != nil {
+	entry := accounts.Entry{Who: c.who.Person, Role: c.who.Role, Action: api.ImportsClosed, Subject: "imports"}
+	if err := c.api.Record(c.ctx(), entry); err != nil {
 		return err
 	}
 	c.w.WriteHeader(http.StatusNoContent)

@@ -201,13 +201,18 @@ func TestADocumentThatIsResentDuringTheTestingStageCountsOnce(t *testing.T) {
 	if got := r.unmarked("cove"); got != "2 INVOIC RE-1 INVOIC RE-2" {
 		t.Errorf("going live leaves %q behind", got)
 	}
-	r.Receive("cove", "", again(4, "NAD+SU+"+senders["cove"], "NAD+SU+9520001000065")) // another supplier's RE-1
-	r.wantRows("testing_stage", "medium 3")
+
+	// Another supplier that is known to use this connection has an invoice RE-1 too.
+	other := []string{"NAD+SU+" + senders["cove"], "NAD+SU+9520001000058", "20261127", "20261120", "119.00", "107.00",
+		"9520000001018", "9520000001025"}
+	r.Receive("cove", "", invoice("cove", 6, other...))
+	r.Receive("cove", "", again(4, other...))
+	r.wantRows("testing_stage", "medium 4")
 	r.purge()
-	r.wantRows("testing_stage", "medium 3")
+	r.wantRows("testing_stage", "medium 4")
 	r.goLive("cove")
 	r.Receive("cove", "", again(5))
-	r.wantRows("testing_stage", "medium 2")
+	r.wantRows("testing_stage", "medium 3")
 }
 
 func TestAHubInTestingIsOneRowForAllItsSuppliers(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/platform/objects"
+	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/archive"
 )
 
@@ -165,7 +166,7 @@ func TestOnlyTheReadIsRetriedIfAnObjectCannotBeReadBack(t *testing.T) {
 			t.Fatalf("%d versions after %v", s.versions, err)
 		}
 	}
-	if err := drain(t.Context(), r.worker("two")); err != nil {
+	if err := drain(t.Context(), r.worker("two")); !errors.Is(err, projection.ErrWaiting) {
 		t.Errorf("another gateway did not wait for the delay: %v", err)
 	}
 	if status, err := r.archive.Status(t.Context()); err != nil || status.Failure == "" || status.FailingSince == nil {
