@@ -234,7 +234,11 @@ func (f *connectionForm) read(v *visit) (values map[string]string, err error) {
 			}
 			value = entries
 		case inputChoices, inputPartners:
-			value = v.picked(field.Key)
+			picked := v.picked(field.Key)
+			if field.Key == "types" && len(picked) == 0 && v.postedField("originals") == "" { // an empty list would select every event
+				return nil, objection(http.StatusUnprocessableEntity, "connection.no_events").About(field.Key)
+			}
+			value = picked
 		case inputSenders:
 			var invalid string
 			if value, invalid = senderMap(v.postedSenders(field.Key)); invalid != "" {

@@ -34,7 +34,7 @@ func TestConnectionForms(t *testing.T) {
 	const password = "correct horse"
 	submit := func(path string, want int, pairs ...string) string {
 		t.Helper()
-		form := url.Values{}
+		form := url.Values{"types": {"document.*"}}
 		for pair := range slices.Chunk(pairs, 2) {
 			form.Set(pair[0], pair[1])
 		}
@@ -86,6 +86,7 @@ func TestConnectionForms(t *testing.T) {
 
 	for field, value := range map[string]string{
 		"name": "Not A Name", "partners": "acmee", "refusals": "many", "webhook.url": "erp.example", "header.1.name": "Host",
+		"types": "",
 	} {
 		page := submit("destinations/_new", http.StatusUnprocessableEntity, "name", "erp", "webhook.url", "https://erp.example/",
 			"header.1.name", "X-Key", "header.1.value", password, field, value)

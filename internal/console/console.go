@@ -48,10 +48,13 @@ type console struct {
 	guesses guesses
 	counts  queueCounts
 	streams sync.Map // how many live pages each person has open
+
+	submissions *submissions
 }
 
 func newConsole(a *apiserver.Server) *console {
-	c := &console{api: a, pages: chi.NewRouter(), opens: map[string]bool{}, guesses: newGuesses()}
+	c := &console{api: a, pages: chi.NewRouter(), opens: map[string]bool{}, guesses: newGuesses(),
+		submissions: &submissions{latest: map[string]*submission{}}}
 	for _, p := range Pages {
 		c.pages.Handle(p.Path, http.NotFoundHandler())
 		c.opens[p.Path] = c.opens[p.Path] || p.Method == http.MethodGet
@@ -113,19 +116,31 @@ func (c *console) serve(p *Page, w http.ResponseWriter, r *http.Request) {
 	v := &visit{console: c, page: p, w: w, r: r}
 	v.partner = v.param("partner")
 	defer v.releaseMemory()
-	err := v.admit()
-	switch {
+	switch err := v.admit(); {
 	case errors.Is(err, accounts.ErrNotAuthenticated):
-		err = v.toSignIn()
+		v.showError(v.toSignIn())
 	case err != nil:
+		v.showError(err)
 	case v.isStream():
 		v.stream()
+	case v.isMarkedForm():
+		v.respondOnce(v.respond)
 	default:
-		if err = p.do(v); err != nil && p.again != nil {
-			v.problem = v.explain(err)
-			err = p.again(v)
-		}
+		v.respond()
 	}
+}
+
+func (v *visit) respond() {
+	err := v.page.do(v)
+	if err != nil && v.page.again != nil {
+		v.problem = v.explain(err)
+		err = v.page.again(v)
+	}
+	v.showError(err)
+}
+
+// showError shows the error page, unless err is nil.
+func (v *visit) showError(err error) {
 	if err == nil {
 		return
 	}
@@ -133,7 +148,7 @@ func (c *console) serve(p *Page, w http.ResponseWriter, r *http.Request) {
 		v.problem = p
 	}
 	if err := v.show("error", nil); err != nil {
-		c.api.Render(w, r, err)
+		v.api.Render(v.w, v.r, err)
 	}
 }
 

@@ -151,7 +151,9 @@ func (v *visit) statusTotals(totals []api.InvoiceTotal) (list []statusTotal) {
 	return list
 }
 
-func (v *visit) exportInvoices() error { return v.download(v.invoicesURL("/invoices/export")) }
+func (v *visit) exportInvoices() error {
+	return v.download(v.groupVersions(v.invoicesURL("/invoices/export")))
+}
 
 // moved redirects to another page.
 func (v *visit) moved(to string) error {

@@ -34,9 +34,9 @@ type documentsView struct {
 func (v *visit) documentsForm() error { return v.showDocuments("") }
 
 func (v *visit) documentsList() error {
-	if v.field("class") == documents.ClassInvoice && v.field("batch")+v.field("sscc") == "" && v.allCheckPayments() {
-		return v.moved(link(v.filtered("/invoices", "partner", "issue_from", "issue_to", "versions"), "cursor", "",
-			"q", cmp.Or(v.field("q"), v.field("number_prefix"), v.field("order_reference"))))
+	invoicesLackFilter := v.field("batch")+v.field("sscc")+v.field("number_prefix")+v.field("order_reference")+v.field("live") != ""
+	if v.field("class") == documents.ClassInvoice && !invoicesLackFilter && v.allCheckPayments() {
+		return v.moved(link(v.filtered("/invoices", "partner", "issue_from", "issue_to", "versions", "q"), "cursor", ""))
 	}
 	return v.showDocuments(v.documentsFiltered("/documents?with=summary"))
 }

@@ -83,25 +83,40 @@ func (v *visit) user() error {
 
 func (v *visit) changeUser() error {
 	person, act := v.param("person"), v.field("act")
-	var body any
 	switch act {
 	case "link":
 		return v.inviteUser(person)
-	case "role", "payloads", "amounts":
-		body = map[string]any{act: v.field(act)}
+	case "rights":
+		return v.saveRights(person)
 	case "disable", "enable", "unlink":
-	default:
-		return objection(http.StatusBadRequest, "error.form")
+		u, err := post[api.UserItem](v, at("users", person, act), nil)
+		if err != nil {
+			return err
+		}
+		return v.done(at("users", u.Person), say("users.changed", u.Person))
 	}
-	u, err := post[api.UserItem](v, at("users", person, act), body)
-	if err != nil {
-		return err
+	return objection(http.StatusBadRequest, "error.form")
+}
+
+// saveRights applies the rights that were changed on the page, so that it does not undo a colleague's change of another. The role
+// comes last, because an administrator may lower their own.
+func (v *visit) saveRights(person string) (err error) {
+	changed := func(right string) bool { return v.r.PostForm.Has(right) && v.field(right) != v.field("was."+right) }
+	u := api.UserItem{}
+	for _, right := range []string{"amounts", "payloads", "role"} {
+		if changed(right) {
+			if u, err = post[api.UserItem](v, at("users", person, right), map[string]any{right: v.field(right)}); err != nil {
+				return err
+			}
+		}
 	}
-	to := at("users", u.Person)
-	if u.Person == v.who.Person && u.Role != accounts.Admin {
+	to := at("users", person)
+	switch {
+	case u.Person == "":
+		return v.done(to, say("users.unchanged"))
+	case u.Person == v.who.Person && u.Role != accounts.Admin:
 		to = "/account"
-	}
-	if act == "payloads" && u.AmountsWithheld {
+	case changed("payloads") && u.AmountsWithheld:
 		return v.done(to, say("users.saved_without_effect"))
 	}
 	return v.done(to, say("users.changed", u.Person))

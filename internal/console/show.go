@@ -69,7 +69,7 @@ func (v *visit) show(name string, data any) error {
 	if v.problem != nil {
 		v.w.WriteHeader(v.problem.Status)
 	}
-	_, _ = v.w.Write(bytes.ToValidUTF8(b.Bytes(), []byte("\uFFFD"))) // the browser has gone
+	_, _ = v.w.Write(bytes.ToValidUTF8(markForms(b.Bytes()), []byte("\uFFFD"))) // the browser has gone
 	return nil
 }
 

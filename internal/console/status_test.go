@@ -93,8 +93,8 @@ func TestConsoleReportsTrueStatus(t *testing.T) {
 	})
 	t.Run("pages name the right that hides content", func(t *testing.T) {
 		user := at("users", "p. operator")
-		r.send(webtest.Response{}, user, "act", "amounts", "amounts", "withheld")
-		r.send(webtest.Response{}, user, "act", "payloads", "payloads", "granted")
+		r.send(webtest.Response{}, user, "act", "rights", "amounts", "withheld")
+		r.send(webtest.Response{}, user, "act", "rights", "payloads", "granted")
 		r.shows(r.open(user), say("users.payloads_overridden", "p. operator"))
 		restricted := reviewer{r.rig, r.sessionOf(accounts.Operator, 0, 0)}
 		document, message := at("documents", r.One(`select min(document_id::text) from document`)), at("messages", "cove", key("2"))
@@ -106,9 +106,9 @@ func TestConsoleReportsTrueStatus(t *testing.T) {
 	t.Run("a secret that a test cleared is not dropped silently", func(t *testing.T) {
 		const path = "/connections/destinations/_new"
 		submit := func(from webtest.Response, more ...string) webtest.Response {
-			return r.send(from, path, append(more, "kind", "webhook", "name", "erp", "webhook.url", "https://erp.example/")...)
+			return r.send(from, path, append(more, "kind", "webhook", "name", "erp", "types", "document.*", "webhook.url", "https://erp.example/")...)
 		}
-		tested := r.browse(r.session, http.MethodPost, path, url.Values{"act": {"test"}, "kind": {"webhook"}, "name": {"erp"},
+		tested := r.browse(r.session, http.MethodPost, path, url.Values{"act": {"test"}, "kind": {"webhook"}, "name": {"erp"}, "types": {"document.*"},
 			"webhook.url": {"https://erp.example/"}, "header.1.name": {"Authorization"}, "header.1.value": {"Bearer x"}})
 		refused := submit(tested)
 		r.shows(refused, say("connection.secret.missing"))

@@ -63,7 +63,7 @@ var invoiceRoutes = []Route{{
 }, {
 	// The handler redacts each value before it formats it, because redactsAmounts permits only JSON.
 	Method: http.MethodGet, Path: "/invoices/export", Role: accounts.Viewer, amounts: noAmounts,
-	id: "exportInvoices", do: (*call).exportInvoices, Query: invoiceFilters,
+	id: "exportInvoices", do: (*call).exportInvoices, Query: slices.Concat(invoiceFilters, []Parameter{groupedParameter}),
 	summary:     "Export invoices as CSV, with one signed row each",
 	description: "The export is recorded in the audit log. If it fails, the connection is closed before the response ends.",
 	response:    file("The invoices, with a header row (RFC 4180, UTF-8)", csvType),

@@ -89,6 +89,7 @@
   if (!live || !toggle) return;
   let source, retry, waiting, paused = false;
   let shown = live.innerHTML;
+  const pageID = document.querySelector("[name=page_id]"); // the form that signs out has one
   function tell(state) {
     toggle.dataset.state = state;
     toggle.textContent = toggle.dataset[state];
@@ -115,6 +116,7 @@
       waiting = document.createElement("div");
       waiting.innerHTML = JSON.parse(event.data);
       enhance(waiting);
+      for (const form of all("form[method=post]", waiting)) form.prepend(pageID.cloneNode()); // as in the page that was loaded
       replace();
     };
     source.onerror = () => {

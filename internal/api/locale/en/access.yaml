@@ -1,6 +1,5 @@
 # Withheld amounts and single sign-on.
 users.amounts: Sees amounts
-users.save_amounts: Save amounts
 users.amounts_hint: Withholding amounts also denies payloads, the content of all documents (including despatch advices), downloads, exports, events and dry runs, and masks numbers in findings. It applies to the user's tokens too. An administrator can then no longer change users, tokens, sources or destinations.
 users.payloads_overridden: Amounts are withheld from {0}, so they see no payloads or document content, whatever “Sees payloads” is set to. Restore “Sees amounts” first.
 users.saved_without_effect: The setting is saved, but has no effect while amounts are withheld.

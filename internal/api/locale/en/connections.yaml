@@ -51,6 +51,7 @@ connection.saved: Saved. The settings take effect within seconds.
 connection.changed: These settings were changed by someone else while you were editing them. Open the form again.
 connection.exists: "The name {0} is already in use. Choose another name."
 connection.unknown_kind: This version of the gateway cannot edit this kind of connection.
+connection.no_events: Choose at least one event.
 connection.not_a_number: "{0}: enter a whole number."
 connection.sender.invalid: "Senders: list {0} once, and choose its partner."
 connection.sender.address: Address or domain

@@ -60,13 +60,12 @@ users.disabled: Disabled
 users.add: Add a user
 users.add_submit: Add the user and create a password link
 users.unknown: There is no user “{0}”.
+users.unchanged: Nothing was changed.
 users.changed: The changes for {0} have been saved and take effect immediately.
 users.tokens.one: "{0} API token"
 users.tokens.other: "{0} API tokens"
 users.rights: Role and rights
 users.rights_hint: With “By role”, the user sees the contents of documents, but sees payloads only as an operator, approver or administrator. “Withheld” hides both. The audit log records each time a payload is opened or downloaded in the console.
-users.save_role: Save role
-users.save_right: Save right
 users.access: Access
 users.link: Create a password link
 users.link_hint: The user opens the link to set or reset their password.
