@@ -57,8 +57,8 @@ func pausedAmong(carrier, owner *partners.Partner) *Paused {
 }
 
 // ignoresPause reports whether interchange p is processed during a pause, because it has already arrived. A
-// recorded delivery without a transport key may have postponed an interchange that the record lacks. If it did not, the
-// owner's own copy restores the interchange.
+// recorded delivery has a transport key only if nothing was postponed. Without that key, an interchange that the record does
+// not list is left out. If that interchange was processed after all, it is restored from its owner's own record.
 func (in *deliveryState) ignoresPause(p *part) bool {
 	if !in.mode.isRecorded() {
 		return in.mode.isReleased()

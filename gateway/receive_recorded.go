@@ -61,9 +61,10 @@ func (g *Gateway) ReceiveRecorded(ctx context.Context, past *recorded.Delivery, 
 	if rejection, ok := errors.AsType[*Rejection](err); ok {
 		return fmt.Errorf("%v: %w", rejection, recorded.ErrDiverges)
 	}
-	if paused, ok := errors.AsType[*Paused](err); ok && paused.Others != nil {
-		return nil
-	} else if ok {
+	if paused, ok := errors.AsType[*Paused](err); ok {
+		if paused.Others != nil {
+			return nil
+		}
 		return fmt.Errorf("%v: %w", paused, recorded.ErrDiverges)
 	}
 	return err

@@ -69,13 +69,14 @@ func (c *as2Send) Run(a *app) error {
 		c.MessageID = uuid.Must(uuid.NewV7()).String() + "@edigw"
 	}
 	result := &as2Result{Partner: c.Partner, MessageID: strings.Trim(c.MessageID, "<>")}
+	by := currentUser() // before root becomes the gateway's user
 	err = c.with(a, func(store *keys.Store) error {
 		p, ring, err := partnerOf(a, store, c.Partner)
 		if err != nil {
 			return err
 		}
 		result.URL = p.AS2.Send.URL
-		if err := auditManualSend(a, store, "as2.sent", p.ID, result.URL, result.MessageID); err != nil {
+		if err := auditManualSend(a, store, by, "as2.sent", p.ID, result.URL, result.MessageID); err != nil {
 			return err
 		}
 		sent, err := server.Keyring{Ring: ring, Now: time.Now}.AS2Sender(client).Send(a.ctx, p, c.outgoing(p, result.MessageID, text))

@@ -3,6 +3,9 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
+	"io"
+	"math"
+	"os"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -63,6 +66,11 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 	if c.Ping {
 		service = partners.AS4Service{Service: as4.TestService, Action: as4.TestAction}
 	}
+	by := currentUser() // before root becomes the gateway's user
+	payloads, err := c.openPayloads(a)
+	if err != nil {
+		return nil, err
+	}
 	err = c.with(a, func(store *keys.Store) error {
 		p, ring, err := partnerOf(a, store, c.Partner)
 		if err != nil {
@@ -77,9 +85,8 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 			other.URL = c.URL
 			p.AS4 = &other
 		}
-		payloads, err := c.payloads(a, p.AS4 != nil && p.AS4.Compression == "gzip")
-		if err != nil {
-			return err
+		for i := range payloads {
+			payloads[i].Compress = p.AS4 != nil && p.AS4.Compression == "gzip"
 		}
 		composed, _, err := server.Keyring{Ring: ring, Now: time.Now}.AS4Pusher().Compose(a.ctx, p,
 			as4.Outgoing{MessageID: c.MessageID, At: time.Now(), Conversation: c.Conversation, Service: service, Payloads: payloads,
@@ -99,9 +106,26 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 		m = &as4Prepared{p.AS4.URL, composed, func() (*as4.Answered, error) {
 			return as4.Sender{HTTP: client}.SendTo(a.ctx, p, composed, time.Now())
 		}}
-		return auditManualSend(a, store, "as4.sent", p.ID, m.url, c.MessageID)
+		return auditManualSend(a, store, by, "as4.sent", p.ID, m.url, c.MessageID)
 	})
 	return m, err
+}
+
+// openPayloads is like payloads, but opens the files at once, because the gateway's user may have no access to them. They stay
+// open until the command ends.
+func (c *as4Send) openPayloads(a *app) ([]as4.Payload, error) {
+	payloads, err := c.payloads(a, false)
+	for i := range payloads {
+		if c.Files[i] == "-" {
+			continue
+		}
+		f, err := os.Open(c.Files[i])
+		if err != nil {
+			return nil, err
+		}
+		payloads[i].Open = func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(f, 0, math.MaxInt64)), nil }
+	}
+	return payloads, err
 }
 
 // conflictingFlag returns the first flag that is set and conflicts with --partner.
@@ -137,14 +161,14 @@ func partnerOf(a *app, store *keys.Store, id string) (*partners.Partner, *keys.R
 }
 
 // auditManualSend records in the audit log, before sending, that a user signed a message with the gateway's keys.
-func auditManualSend(a *app, store *keys.Store, action, partner, address, messageID string) error {
+func auditManualSend(a *app, store *keys.Store, by, action, partner, address, messageID string) error {
 	detail, err := json.Marshal(map[string]string{"message_id": messageID, "address": address})
 	if err != nil {
 		return err
 	}
 	return pgx.BeginFunc(a.ctx, store.Pool, func(tx pgx.Tx) error {
 		return (&accounts.Store{Pool: store.Pool}).Audit(a.ctx, tx,
-			accounts.Entry{Who: currentUser(), Role: accounts.Admin, Action: action, Subject: partner, Partner: partner,
+			accounts.Entry{Who: by, Role: accounts.Admin, Action: action, Subject: partner, Partner: partner,
 				Detail: detail})
 	})
 }

@@ -157,7 +157,7 @@ func (v *visit) resolveProblem() (err error) {
 	if p.Result, err = resolveStep(v, p.Asked); err != nil {
 		return err
 	}
-	if p.Result.Add(earlier); p.Result.Examined == 0 {
+	if p.Result.Add(earlier); p.Result.Examined == 0 && p.Asked.Decision != "" {
 		return v.refuseEndedRow()
 	}
 	if p.Result.Next == "" {
@@ -169,7 +169,7 @@ func (v *visit) resolveProblem() (err error) {
 	return v.show("queue_problem", p)
 }
 
-// refuseEndedRow reports that a row's action found nothing left to do. For drifts, it names the decision on the first.
+// refuseEndedRow reports that a decision found none of its row's drifts, and names the decision on the first of them.
 func (v *visit) refuseEndedRow() error {
 	a, err := v.driftSubject(v.field("first"))
 	if err != nil || a.Decided == nil || a.Undecided() {

@@ -77,7 +77,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 		Compare: inspect.CompareFirst, Outline: inspect.Outliner(s.config.Tables),
 		SignEvidence: admin.signEvidence, RefuseTarget: s.connections().refuse, Recover: s.reportRecovery,
 		RefuseSource: func(spec *source.Spec) error { return spec.CheckEgress(s.egress) },
-		Connections:  s.connections(), RestoreWarning: s.keeper.Warning, EndRecoveryWait: s.endRecoveryWait,
+		Connections:  s.connections(), RestoreWarning: s.keeper.Warning, EndRecoveryWait: s.closeRecovery,
 		ReplayArchive: s.replayArchive, Restores: s.keeper, Backups: s.scheduledBackups(),
 
 		// Monitoring.

@@ -61,7 +61,7 @@ func expiries(all func() []*partners.Partner, store *keys.Store) func(context.Co
 // partnerExpiries lists the certificate expiries of active partners.
 func partnerExpiries(list []*partners.Partner, now time.Time) (ends []outbox.Expiry) {
 	for _, p := range list {
-		if !p.Active {
+		if !p.CanDeliver() {
 			continue
 		}
 		for _, end := range p.Ends(now) {

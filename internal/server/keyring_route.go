@@ -61,7 +61,7 @@ func ourExpiries(list []*keys.Key, all []*partners.Partner, now time.Time) []out
 	ends := keyExpiries(list, all, now)
 	for _, p := range all {
 		k, _ := keys.ForRoute(list, p, now) // a key that has ended is listed too
-		if k == nil || !p.Active {
+		if k == nil || !p.CanDeliver() {
 			continue
 		}
 		e := expiryOfKey(k, k.End(), now)

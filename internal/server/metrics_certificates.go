@@ -27,7 +27,7 @@ func (c certificateCollector) Describe(to chan<- *prometheus.Desc) { to <- certi
 func (c certificateCollector) Collect(to chan<- prometheus.Metric) {
 	now := c.now()
 	for _, p := range c.partners() {
-		if !p.Active {
+		if !p.CanDeliver() {
 			continue
 		}
 		for _, e := range p.Ends(now) {

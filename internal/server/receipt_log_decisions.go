@@ -45,6 +45,14 @@ func (s *Server) endRecoveryWait(ctx context.Context, by accounts.Identity, part
 	})
 }
 
+// closeRecovery is like endRecoveryWait, and also gives up the lost order changes that were sent to the partner.
+func (s *Server) closeRecovery(ctx context.Context, by accounts.Identity, partner string) error {
+	if err := s.endRecoveryWait(ctx, by, partner); err != nil {
+		return err
+	}
+	return s.keeper.GiveUpOrderChanges(ctx, partner)
+}
+
 // endRecoveryWaits is endRecoveryWait for the partners of an ERP destination's organisation.
 func (s *Server) endRecoveryWaits(ctx context.Context, by accounts.Identity, destination string) error {
 	destinations, err := s.keeper.Invoices.Destinations(ctx)

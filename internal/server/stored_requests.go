@@ -265,6 +265,8 @@ func (x *reauthentication) process(ctx context.Context, row *journal.Delivery, d
 	}
 	paused, isPaused := errors.AsType[*gateway.Paused](err)
 	switch {
+	case isPaused && paused.Others != nil:
+		return nil, notReauthenticated(gateway.NotApplicable, "partly_paused", paused.Partner)
 	case isPaused:
 		return nil, notReauthenticated(gateway.NotApplicable, "inactive", paused.Partner)
 	case errors.Is(err, gateway.ErrCrowded):

@@ -18,7 +18,7 @@ func Successors(list []*Key, k *Key, all []*partners.Partner) (successors []*Key
 		narrowed := *o
 		narrowed.Purposes = slices.DeleteFunc(slices.Clone(o.Purposes), func(purpose string) bool {
 			return !slices.Contains(k.Purposes, purpose) || slices.ContainsFunc(all, func(p *partners.Partner) bool {
-				return p.Active && p.Organisation == k.Organisation && k.suits(p, purpose) && !o.suits(p, purpose)
+				return p.CanDeliver() && p.Organisation == k.Organisation && k.suits(p, purpose) && !o.suits(p, purpose)
 			})
 		})
 		if len(narrowed.Purposes) > 0 {

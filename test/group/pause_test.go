@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/testkit/webtest"
+	"github.com/edigw/edigw/internal/transport/source"
 )
 
 // expectPaused delivers a payload, and expects a request to retry because of the paused partner.
@@ -82,13 +83,24 @@ func TestAPausedPartnersConnectionStaysOpenOnlyForTheSameCompany(t *testing.T) {
 }
 
 func TestAPostponedBatchCountsAsMissingUntilItsRetry(t *testing.T) {
+	for name, refused := range map[string]gateway.Line{
+		"request":        {Transport: "http", Status: http.StatusServiceUnavailable, Err: &gateway.Paused{Partner: "mill-beta"}},
+		"broker message": {Transport: "kafka", Status: http.StatusUnprocessableEntity, Reason: source.ReasonPartnerPaused},
+	} {
+		t.Run(name, func(t *testing.T) { testPostponedBatchIsAwaited(t, refused) })
+	}
+}
+
+// testPostponedBatchIsAwaited takes the record of the refusal that a transport makes.
+func testPostponedBatchIsAwaited(t *testing.T, refused gateway.Line) {
 	r := newRig(t)
 	r.CountRefusals()
 	r.apply(supplierOf("beta", "state: paused"), hub("mill-alpha, mill-beta"))
 	batch := invoic(alpha, "1") + invoic(beta, "1")
 	r.expectPaused("hub", "", batch, "mill-beta")
-	r.Services.Receiving.Count(&gateway.Line{Transport: "http", Partner: "hub", Status: http.StatusServiceUnavailable,
-		Err: &gateway.Paused{Partner: "mill-beta"}, Request: refusals.Request{HasContent: true, Digests: refusals.Digests([]byte(batch))}}, time.Now())
+	refused.Partner = "hub"
+	refused.Request = refusals.Request{HasContent: true, Digests: refusals.Digests([]byte(batch))}
+	r.Services.Receiving.Count(&refused, time.Now())
 	expectArrived := func(want bool) {
 		t.Helper()
 		if err := r.Services.Receiving.Refusals.Flush(t.Context()); err != nil {

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
@@ -98,8 +100,8 @@ func (c *call) newPayees(a *dedup.Alert, digest []byte, messages []int) (payees,
 	return added, nil
 }
 
-// payeesIn returns the payment details of the wanted messages of a payload, in their order, or none if it is purged. It maps
-// the payload as the decision will, because a confirmation must cover the details that take effect.
+// payeesIn returns the payment details of the wanted messages of a payload, in their order, or none if it is purged or
+// unreadable. It maps the payload as the decision will, because a confirmation must cover the details that take effect.
 func (c *call) payeesIn(partner string, v *dedup.Variant, wanted func(index int) bool) (list payees, err error) {
 	if v == nil {
 		return nil, nil
@@ -122,6 +124,9 @@ func (c *call) payeesIn(partner string, v *dedup.Variant, wanted func(index int)
 		p.messages = append(p.messages, m.Index)
 		return nil
 	})
+	if errors.As(err, new(*edi.Error)) { // a decision would post nothing of it either
+		return nil, nil
+	}
 	return list, err
 }
 

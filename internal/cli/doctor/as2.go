@@ -31,7 +31,7 @@ func (d *doctor) as2(ctx context.Context, pool *pgxpool.Pool) {
 	}
 	now, problems, usesAS2 := time.Now(), 0, map[string]bool{}
 	for _, p := range list {
-		if !p.Active || len(p.AS2.Names) == 0 {
+		if !p.CanDeliver() || len(p.AS2.Names) == 0 {
 			continue
 		}
 		usesAS2[p.Organisation] = true

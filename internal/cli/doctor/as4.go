@@ -31,7 +31,7 @@ func (d *doctor) as4(ctx context.Context, pool *pgxpool.Pool) {
 		keys.AS4Decrypt: "encrypted messages from partner %s get a temporary error",
 	}
 	for _, p := range list {
-		if p.AS4 == nil || !p.Active {
+		if p.AS4 == nil || !p.CanDeliver() {
 			continue
 		}
 		using++

@@ -24,7 +24,7 @@ func (d *doctor) partnersCertificates(ctx context.Context, pool *pgxpool.Pool) {
 	for _, p := range list {
 		for _, e := range p.Ends(now) {
 			switch {
-			case !p.Active || e.At.After(now.Add(expiryWarning)):
+			case !p.CanDeliver() || e.At.After(now.Add(expiryWarning)):
 				continue
 			case e.At.After(now):
 				d.Fail("certificates", "ask the partner for its next certificate and add it alongside the current one",

@@ -24,7 +24,7 @@ func (d *doctor) routes(ctx context.Context, pool *pgxpool.Pool) {
 	const remedy = "send the partner the certificate of another key, then set its route.key to that key"
 	before, checked, now := len(d.Checks), 0, time.Now()
 	for _, p := range list {
-		if p.Routing == nil || !p.Active {
+		if p.Routing == nil || !p.CanDeliver() {
 			continue
 		}
 		checked++

@@ -110,7 +110,7 @@ func (s Store) List(ctx context.Context, partner string, known []*partners.Partn
 				select partner_id, payload_sha256, verdict, status, received_at from delivery
 				where substr(payload_sha256, 1, 7) = substr(digest, 1, 7) offset 0) as d
 			where d.partner_id = r.partner_id and d.payload_sha256 = digest and d.verdict <> 'refused'
-				and (r.paused_partner = '' or d.status <> 503)) as by_digest
+				and (r.paused_partner = '' and r.reason <> 'partner-paused' or d.status <> 503)) as by_digest
 		cross join lateral (
 			select max(i.last_at) as at from inbox i
 			where r.transport_id <> '' and i.partner_id = r.partner_id and i.message_id = r.transport_id

@@ -195,8 +195,8 @@ func (k *Keeper) AwaitedPartners(ctx context.Context) ([]string, error) {
 	return list, nil
 }
 
-// EndWait gives up the messages that a partner has yet to resend, its originals that have not been replayed, and the lost
-// order changes that were sent to it. audit runs in the transaction that lifts the block of the messages.
+// EndWait gives up the messages that a partner has yet to resend, and its originals that have not been replayed.
+// audit runs in the transaction that lifts the block of the messages.
 func (k *Keeper) EndWait(ctx context.Context, partner string, audit func(tx pgx.Tx, messages int) error) error {
 	if _, _, err := k.replayOnce(ctx); err != nil {
 		return err
@@ -207,15 +207,17 @@ func (k *Keeper) EndWait(ctx context.Context, partner string, audit func(tx pgx.
 	if read, err := k.awaitChecks(ctx, []string{partner}); err != nil || len(read) == 0 {
 		return cmp.Or(err, notYet("the messages that the partner has resent are still being checked; try again shortly"))
 	}
-	if err := k.Invoices.Settle(ctx, lost.Loss{Kind: lost.Messages, Partner: partner}, func(tx pgx.Tx) (bool, error) {
+	return k.Invoices.Settle(ctx, lost.Loss{Kind: lost.Messages, Partner: partner}, func(tx pgx.Tx) (bool, error) {
 		tag, err := tx.Exec(ctx, `delete from recovery_message where partner_id = $1`, partner)
 		if err != nil {
 			return false, err
 		}
 		return true, audit(tx, int(tag.RowsAffected()))
-	}); err != nil {
-		return err
-	}
+	})
+}
+
+// GiveUpOrderChanges lifts the block for the lost order changes that were sent to a partner.
+func (k *Keeper) GiveUpOrderChanges(ctx context.Context, partner string) error {
 	return k.Invoices.Settle(ctx, lost.Loss{Kind: lost.Order, Partner: partner}, func(pgx.Tx) (bool, error) { return true, nil })
 }
 

@@ -237,7 +237,7 @@ func (k *Keeper) replayOrders(ctx context.Context, since, detected time.Time) er
 			switch class, number, _ := strings.Cut(form, " "); class {
 			case msgtype.Order:
 				r.Number = number
-			case msgtype.OrderChange: // it may concern any order, until EndWait
+			case msgtype.OrderChange: // it may concern any order, until GiveUpOrderChanges
 			default:
 				continue
 			}
