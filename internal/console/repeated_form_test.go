@@ -48,8 +48,11 @@ func TestAFormThatIsSubmittedTwiceTakesEffectOnce(t *testing.T) {
 	token := []string{"for", "dora", "role", "viewer", "label", "reports", "days", "never"}
 	admin.submitThrice(admin.open("/tokens"), "/tokens", token...)
 	r.wantCount("api_token where label = 'reports'", 1)
-	admin.send(admin.open("/tokens"), "/tokens", token...) // from a new page, it is a new request
-	r.wantCount("api_token where label = 'reports'", 2)
+
+	for range 2 { // from a new page, it is a new request
+		admin.submitThrice(admin.open("/users/dora"), "/users/dora", "act", "link")
+	}
+	r.wantCount("audit_entry where action = 'user.link' and subject = 'dora'", 3) // with the link for the new user
 
 	drift := r.drift("", billed("1", "A", "100.00"), billed("2", "A", "120.00"))
 	r.submitThrice(r.open(drift), drift+"/decide", "decision", "replace")
@@ -62,7 +65,7 @@ func TestAKeptResponseIsNotShownToAnotherSession(t *testing.T) {
 	first, second := reviewer{r.rig, r.sessionOf(accounts.Admin, 0, 0)}, reviewer{r.rig, r.sessionOf(accounts.Admin, 0, 0)}
 	page := first.open("/users")
 	first.send(page, "/users", "person", "dora", "role", "viewer")
-	if a := second.send(page, "/users", "person", "dora", "role", "viewer"); a.Status != http.StatusConflict {
+	if a := second.send(page, "/users", "person", "dora", "role", "viewer"); a.Status != http.StatusUnprocessableEntity {
 		t.Errorf("status %d", a.Status)
 	}
 }
