@@ -47,7 +47,8 @@ func checkBuyer(e *Evidence) []Reason {
 	case e.BuyerOutcome == buyer.Unclear:
 		return because(UnexpectedBuyer, "The invoice does not clearly identify one legal entity. A release books it for the organisation itself.")
 	}
-	return because(UnexpectedBuyer, "The invoice is addressed to %.200s, which is not known as part of the organisation.", name)
+	return because(UnexpectedBuyer, "The invoice is addressed to %.200s, which is not known as part of the organisation. "+
+		"A release also accepts this buyer on later invoices.", name)
 }
 
 // gatherBuyers sets the legal entity of each invoice. One that has been released keeps its entity, because it may be in

@@ -178,6 +178,13 @@ func (b *batch) queueRegisterRecheck(ctx context.Context, writes *pgx.Batch, sin
 		select document_id, vendor_number from (select * from payment where ` + blockedOf + ` offset 0) as blocked
 		where vendor_number is not null) as open`
 	recent := b.Now().Add(-registerHorizon)
+	isFirstLoad := since.revision == 0 && b.registers[since.organisation] > 0
+	if isFirstLoad { // the invoices so far have no vendor number by which a change could find them
+		const unregistered = `partner_id = any ($1) and received_at > $2 and vendor_number is null`
+		if err := queueUnpaid(ctx, b.tx, writes, b.Now().Add(-changeGrace), unregistered, ids, recent); err != nil {
+			return err
+		}
+	}
 	numbers, err := pgrows.All(ctx, b.tx, pgx.RowTo[string], `select distinct vendor_number from `+open, ids, recent)
 	if err != nil {
 		return fmt.Errorf("find the suppliers of invoices: %w", err)

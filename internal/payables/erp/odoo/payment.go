@@ -33,7 +33,7 @@ func (d *draft) setPayment(ref *adapter.Ref) {
 	}
 	if name := s.Payee.Name; name != "" && !sameName(name, d.vendor.Name) && !d.vendor.has(s.Payee.Identifiers()) {
 		d.head["partner_bank_id/.id"] = ""
-		d.notes.add("Other payee", name)
+		d.notes.add(noteCheck, "The invoice names another payee: "+name+". Set it before you pay.")
 	}
 	for _, stated := range s.Accounts {
 		for _, a := range d.vendor.Accounts {

@@ -23,7 +23,7 @@ func (b *books) addPayment(ctx context.Context, f *importFile, s *content.Invoic
 		case err != nil:
 			return err
 		case len(found) != 1:
-			f.warn("The invoice names another payee: %s.", name)
+			f.leave("The invoice names another payee: %s. Set it before you pay.", name)
 		case found[0].ID != paid.ID:
 			paid = &found[0]
 			f.Payee = &payee{paid.identifier(keys)}

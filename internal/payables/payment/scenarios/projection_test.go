@@ -326,7 +326,7 @@ func TestRemovingAnAccountFromTheRegisterBlocksRecentReleases(t *testing.T) {
 	r.loadRegister("1,Acme," + gln + ",acme," + firstAccount + ";" + secondAccount + "\n")
 	r.receive(invoice{number: "OLD", total: 10, account: secondAccount}, invoice{number: "RECENT", total: 11, account: secondAccount},
 		invoice{number: "OTHER", total: 12})
-	r.MustExec(`update payment set received_at = received_at - interval '40 days' where number = 'OLD'`)
+	r.MustExec(`update payment set received_at = received_at - interval '40 days', since = since - interval '40 days' where number = 'OLD'`)
 	r.loadRegister("1,Acme," + gln + ",acme," + firstAccount + "\n")
 	r.expect("OLD released", "RECENT blocked! unconfirmed-account", "OTHER released")
 }

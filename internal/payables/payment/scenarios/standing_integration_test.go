@@ -45,7 +45,7 @@ func TestAStandingReleaseCoversTheSameFactsUntilItIsRevoked(t *testing.T) {
 		invoice{number: "OTHER", total: 14, means: directDebit, supplier: "9520001000027"},
 		invoice{number: "COPY", total: 11, means: directDebit, day: 3, header: firstDelivery})
 	r.expect("A released supplier-collects", "QUEUED released supplier-collects", "LATER released supplier-collects",
-		"CARD blocked! supplier-collects", "OTHER blocked! supplier-collects", "COPY blocked! possible-duplicate supplier-collects")
+		"CARD blocked! supplier-collects", "OTHER blocked! unconfirmed-account supplier-collects", "COPY blocked! possible-duplicate supplier-collects")
 
 	list := r.standing()
 	if len(list) != 1 || list[0].Number != "A" || list[0].Reason.Code != "supplier-collects" || list[0].UsedAt == nil || list[0].Suspended {
