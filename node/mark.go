@@ -152,7 +152,8 @@ func (m *Mark) keepAdvancing(ctx context.Context) error {
 		if err != nil && !expired || ctx.Err() != nil {
 			return err
 		}
-		if err := m.advance(ctx); err != nil {
+		// If a shutdown interrupted it, the row could be ahead of the file, and the next start would suspect a copied data directory.
+		if err := m.advance(context.WithoutCancel(ctx)); err != nil {
 			return err
 		}
 	}

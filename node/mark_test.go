@@ -132,6 +132,40 @@ func TestIntactDatabaseIsNotPaused(t *testing.T) {
 	}
 }
 
+func TestAShutdownDuringACheckpointKeepsTheGatewayID(t *testing.T) {
+	t.Parallel()
+	w := newRig(t)
+	first := w.open()
+	blocker := w.newConnection()
+	if _, err := blocker.Exec(t.Context(), `begin; select from node for update`); err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		first.Run(ctx)
+	}()
+	const writers = `select count(*) from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'`
+	wait.Until(t, "the checkpoint waits for its row", func() bool { return w.count(writers) > 0 })
+	stop()
+	select {
+	case <-stopped:
+		t.Error("the checkpoint was abandoned, although it may still commit")
+	case <-time.After(100 * time.Millisecond):
+	}
+	if _, err := blocker.Exec(t.Context(), `commit`); err != nil {
+		t.Fatal(err)
+	}
+	<-stopped
+	w.close(first)
+	second := w.open()
+	defer w.close(second)
+	if second.ID() != first.ID() {
+		t.Error("the gateway has taken a new ID")
+	}
+}
+
 func TestRestoreIsDetectedAtStartup(t *testing.T) {
 	t.Parallel()
 	w := newRig(t)
