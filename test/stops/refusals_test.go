@@ -275,10 +275,16 @@ func as2Refusals() []scenario {
 			r.apply("partners", strings.Replace(configuration, "[NORTH]", ours, 1)+"as2: {names: "+theirs+"}\n"+r.signer.register("as2_sign"))
 		}
 	}
+	rename := func(name string) func(*rig) { // the old name can be removed only after the new one has been added
+		return func(r *rig) {
+			ourNames("[NORTH, SOUTH]", "[ACME]")(r)
+			ourNames("["+name+"]", "[ACME]")(r)
+		}
+	}
 	const options = "Disposition-Notification-Options"
 	list := []scenario{
 		{name: "as2/paused", stop: pausePartner, repair: resumePartner},
-		{name: "as2/unknown-trading-partner", stop: ourNames("[SOUTH]", "[ACME]"), repair: ourNames("[NORTH]", "[ACME]")},
+		{name: "as2/unknown-trading-partner", stop: rename("SOUTH"), repair: rename("NORTH")},
 		{name: "as2/sender-equals-receiver", stop: ourNames("[NORTH]", "[ACME, NORTH]"), send: withField("As2-From", "NORTH")},
 		{name: "as2/authentication-failed", send: with(func(r *rig, m *as2Message) { m.Signature = r.identity(otherKey, nil).signature() })},
 		{name: "as2/insufficient-message-security", send: with(func(_ *rig, m *as2Message) { m.Signature = nil })},

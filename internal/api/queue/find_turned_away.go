@@ -38,6 +38,7 @@ func (s *Search) findTurnedAway(ctx context.Context) error {
 	var settled []*refusals.Stored
 	byItem, openIDs := map[string][]*refusals.Stored{}, map[[2]string]bool{}
 	dismissed := map[string]time.Time{}
+	unread := map[[2]string]bool{} // the transport IDs of the messages that are missing because their body did not arrive
 	for _, r := range list {
 		id := api.ItemID("turned_away", r.Partner, r.Reason, r.Paused, r.Authenticated, r.Misaddressed)
 		if _, read := dismissed[id]; !read {
@@ -51,13 +52,24 @@ func (s *Search) findTurnedAway(ctx context.Context) error {
 			settled = append(settled, r)
 			continue
 		}
+		transportID := [2]string{r.Partner, r.TransportID}
+		if r.Reason != "busy" && r.Digests == nil && r.HasContent && r.Authenticated && r.TransportID != "" {
+			unread[transportID] = true
+		}
 		if byItem[id] == nil {
 			ids = append(ids, id)
 		}
 		byItem[id] = append(byItem[id], r)
-		openIDs[[2]string{r.Partner, r.TransportID}] = r.TransportID != ""
+		openIDs[transportID] = r.TransportID != ""
+	}
+	// A retry that was refused because its first copy was still arriving is the same message, which that copy's row counts.
+	retriesUnread := func(r *refusals.Stored) bool {
+		return r.Reason == "busy" && r.Digests == nil && unread[[2]string{r.Partner, r.TransportID}]
 	}
 	for _, id := range ids {
+		if byItem[id] = slices.DeleteFunc(byItem[id], retriesUnread); len(byItem[id]) == 0 {
+			continue
+		}
 		if err := s.addTurnedAway(ctx, id, byItem[id]); err != nil {
 			return err
 		}
