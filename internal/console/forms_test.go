@@ -85,13 +85,16 @@ func TestFormsAreNotFilledByALink(t *testing.T) {
 	t.Parallel()
 	d := deskAt(newRig(t))
 	forms := regexp.MustCompile(`(?s)<form[^>]*method="post".*?</form>`)
+	pageID := regexp.MustCompile(`name="` + pageIDField + `" value="\w+"`) // each page has its own
+	formsOf := func(address string) string {
+		return pageID.ReplaceAllString(strings.Join(forms.FindAllString(d.shown(address, nil), -1), ""), "")
+	}
 	for path, query := range map[string]string{
 		"/partners/acme/settings": "four_eyes=off", "/partners/_new": "certificates=x", "/partners/acme/yaml": "yaml=x",
 		"/partners/acme/retention": "payloads=1", "/partners/acme/certificates": "act=add&purposes=as2_sign",
 		"/partners/acme/guides": "guide=x", "/users": "role=admin", "/tokens": "for=p.+viewer", "/outbox": "why=x",
 	} {
-		plain := strings.Join(forms.FindAllString(d.shown(path, nil), -1), "")
-		if plain != strings.Join(forms.FindAllString(d.shown(path+"?"+query, nil), -1), "") {
+		if formsOf(path) != formsOf(path+"?"+query) {
 			t.Errorf("%s takes %s into a form", path, query)
 		}
 	}

@@ -253,6 +253,9 @@ func (tr *trade) decideEverything() {
 		}
 		for _, x := range tr.list("/payments", "status", "blocked") {
 			decision := object{"action": alternate("release", "release", "reject"), "invoices": []object{{"document_id": x.Document}}, "note": note(x)}
+			if len(tr.query(`select factor from payment_trust where document_id = $1::text::uuid and factor <> ''`, x.Document)) > 0 {
+				decision["action"] = "release" // a rejection would remove the factor's marker before the purge does
+			}
 			if decision["action"] == "release" {
 				decision["confirmation"] = note(x)
 			}
