@@ -156,7 +156,7 @@ func TestDuplicatesAreSoughtAcrossPartnersAndAliases(t *testing.T) {
 	r.throughHub("STRANGER", stranger, firstDelivery)
 	r.loadRegister("1,Acme," + gln + ";" + branch + ",acme;hub," + firstAccount + "\n")
 	r.throughHub("BRANCH", branch, secondDelivery)
-	r.expectDuplicates("hub", "AGAIN! STRANGER:blocked BRANCH!") // the register lacks the stranger, whose invoice is no duplicate
+	r.expectDuplicates("hub", "AGAIN! STRANGER:blocked BRANCH!") // STRANGER is blocked as an unregistered supplier, not as a duplicate
 }
 
 func TestImportedNumbersCountOnEveryRouteAndDoNotExpire(t *testing.T) {
