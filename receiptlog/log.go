@@ -3,8 +3,8 @@
 // Outbound messages get a line when they are submitted and before each attempt to send them; see [Submission].
 // Decisions and payment statuses are written with [Log.AppendRecord].
 //
-// Each line is passed to the operating system at once and synced within a second, so only a power failure can lose it.
-// A partner's first line in each second is on disk before the response is sent; see [Log.Commit]. A write error never
+// An acknowledgement's line is on disk before the response is sent; see [Log.Commit]. Other lines are passed to the
+// operating system at once and synced within a second, so only a power failure can lose them. A write error never
 // prevents a response. Files are rotated daily and by size, and the oldest files are deleted when they exceed the age limit or the
 // total size limit.
 package receiptlog
@@ -22,6 +22,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -98,7 +99,6 @@ type Log struct {
 	lost atomic.Int64 // answers without a line
 
 	written atomic.Int64 // lines so far
-	onDisk  sync.Map     // by partner, the time of the latest entry that Commit has synced
 
 	syncing sync.Mutex // taken before mu
 	synced  int64      // lines that are on disk or counted as lost; guarded by syncing
@@ -150,23 +150,16 @@ func (e *Entry) name() (name [24]byte) {
 // Append writes an entry. A failure is counted and logged, not returned.
 func (l *Log) Append(e *Entry) { l.write(e, e.At, new(e.name())) }
 
-// Commit writes the entry of a response that is about to be sent. A repeated response needs no second line. A failure is
-// recorded as a hole and logged, not returned.
-//
-// It returns when that entry, or one of the same partner from the preceding second, is on disk. A power failure therefore
-// cannot erase every trace of a partner's lost messages, and the request to resend them includes all later ones. Syncing
-// every entry would add a fifth to the CPU time of receiving.
+// Commit writes the entry of a response that is about to be sent, and returns when it is on disk. Otherwise a power
+// failure could erase every trace of a partner's messages. A repeated response needs no second line. Concurrent calls share
+// one fsync. A failure is recorded as a hole and logged, not returned.
 func (l *Log) Commit(e *Entry, repeated bool) {
 	if !repeated || !l.Repeat(e) {
 		l.Append(e)
 	}
-	if at, found := l.onDisk.Load(e.Partner); found && e.At.Sub(at.(time.Time)).Abs() < every {
-		return
-	}
+	runtime.Gosched() // lets the other deliveries of the same database commit append their lines first
 	if err := l.Sync(); err != nil {
 		l.logFailure(err)
-	} else if !repeated { // the database may still have the message of a repeat
-		l.onDisk.Store(e.Partner, e.At)
 	}
 }
 

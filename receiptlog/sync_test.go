@@ -3,7 +3,6 @@ package receiptlog
 import (
 	"os"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -26,30 +25,6 @@ func TestCommitReturnsOnlyAfterASync(t *testing.T) {
 		l.Commit(entry(2), false)
 		if list, _ := all(t, l.Dir, noon, entry(2).At); len(list) != 1 || l.unsynced.Answers != 0 {
 			t.Errorf("%s: the next file has %d entries, of which %d are not on disk", name, len(list), l.unsynced.Answers)
-		}
-	}
-}
-
-func TestCommitSyncsTheFirstNewMessageOfEachPartnerInASecond(t *testing.T) {
-	l := open(t, t.TempDir())
-	for i, step := range []struct {
-		partner  string
-		after    time.Duration
-		repeated bool
-		unsynced int64
-	}{
-		{"acme", 0, true, 0},
-		{"acme", 100 * time.Millisecond, false, 0},
-		{"acme", 200 * time.Millisecond, false, 1},
-		{"bolt", 300 * time.Millisecond, false, 0},
-		{"acme", 1000 * time.Millisecond, false, 1},
-		{"acme", 1100 * time.Millisecond, false, 0},
-	} {
-		e := entry(i)
-		e.Partner = step.partner
-		e.At = noon.Add(step.after)
-		if l.Commit(e, step.repeated); int64(l.unsynced.Answers) != step.unsynced {
-			t.Errorf("after entry %d, %d lines are not on disk, want %d", i, l.unsynced.Answers, step.unsynced)
 		}
 	}
 }
