@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/as2"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/internal/server"
@@ -73,6 +74,9 @@ func (c *as2Send) Run(a *app) error {
 	err = c.with(a, func(store *keys.Store) error {
 		p, ring, err := partnerOf(a, store, c.Partner)
 		if err != nil {
+			return err
+		}
+		if err := checkDirectSend(a, store, p, edi.Bytes(text)); err != nil {
 			return err
 		}
 		result.URL = p.AS2.Send.URL

@@ -4,14 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math"
-	"os"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/as4"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server"
@@ -67,13 +66,16 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 		service = partners.AS4Service{Service: as4.TestService, Action: as4.TestAction}
 	}
 	by := currentUser() // before root becomes the gateway's user
-	payloads, err := c.openPayloads(a)
+	payloads, contents, err := c.openPayloads(a)
 	if err != nil {
 		return nil, err
 	}
 	err = c.with(a, func(store *keys.Store) error {
 		p, ring, err := partnerOf(a, store, c.Partner)
 		if err != nil {
+			return err
+		}
+		if err := checkDirectSend(a, store, p, contents...); err != nil {
 			return err
 		}
 		endpoint := channel.Endpoint{Partner: p.ID}
@@ -113,19 +115,17 @@ func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
 
 // openPayloads is like payloads, but opens the files at once, because the gateway's user may have no access to them. They stay
 // open until the command ends.
-func (c *as4Send) openPayloads(a *app) ([]as4.Payload, error) {
-	payloads, err := c.payloads(a, false)
-	for i := range payloads {
-		if c.Files[i] == "-" {
-			continue
-		}
-		f, err := os.Open(c.Files[i])
+func (c *as4Send) openPayloads(a *app) (payloads []as4.Payload, contents []*edi.Payload, err error) {
+	for _, name := range c.Files {
+		content, _, err := a.source(name)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		payloads[i].Open = func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(f, 0, math.MaxInt64)), nil }
+		open := func() (io.ReadCloser, error) { return io.NopCloser(content.Reader(0, content.Size())), nil }
+		payloads = append(payloads, as4.Payload{MimeType: c.MimeType, Open: open})
+		contents = append(contents, content)
 	}
-	return payloads, err
+	return payloads, contents, nil
 }
 
 // conflictingFlag returns the first flag that is set and conflicts with --partner.

@@ -94,6 +94,28 @@ as4:
 			}
 		}
 	})
+	t.Run("a pause and the testing stage apply to direct sends", func(t *testing.T) {
+		expect := func(partner, file, cause string, want bool) {
+			t.Helper()
+			for _, command := range [][]string{{"as2", "send", partner, file}, {"as4", "send", "--partner", partner, file}} {
+				if r := g.do(direct(command...)...); r.code != exitFailed || strings.Contains(r.stderr, cause) != want {
+					t.Errorf("%v: %d %s; %q expected: %t", command, r.code, r.stderr, cause, want)
+				}
+			}
+		}
+		must("outbound", "pause", "--reason", "maintenance")
+		expect("south-company", invoice, "outbound delivery is paused", true)
+		if r := send("--ping"); r.code != 0 {
+			t.Errorf("ping: %d %s %s", r.code, r.out, r.stderr)
+		}
+		must("outbound", "resume", "--note", "done")
+
+		must("partners", "apply", "-f", write("new.yaml", "{kind: Partner, id: new, organisation: north, stage: testing}"))
+		expect("new", invoice, "not marked as test data", true)
+		marked := strings.Replace(fmt.Sprintf(as2Invoice, 2, 2, 2), "+AS22'", "+AS22++++++1'", 1)
+		expect("new", write("test.edi", marked), "is in testing", false)
+		expect("new", write("hello.txt", "Hello"), "is in testing", false)
+	})
 	t.Run("what is missing is named", func(t *testing.T) {
 		if r := g.do(direct("as4", "send", "--partner", "nobody", "--ping")...); r.code != exitFailed || !strings.Contains(r.stderr, "unknown partner nobody") {
 			t.Errorf("%d %s", r.code, r.stderr)

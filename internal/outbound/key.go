@@ -69,7 +69,7 @@ func checkKey(ctx context.Context, q querier, in *Prepared) (repeated *Message, 
 
 func checkTestMode(in *Prepared) error {
 	if in.Partner.Testing && !in.Test {
-		return unmarkedInTesting(in)
+		return UnmarkedInTesting(in.Partner.ID, in.Syntax)
 	}
 	if !in.Partner.Send.Test || in.Test {
 		return nil

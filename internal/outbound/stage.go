@@ -16,12 +16,12 @@ func (m *Message) eventType(status Status) string {
 	return outbox.OutboundPrefix + string(status)
 }
 
-// unmarkedInTesting refuses a submission that a partner in testing would take for production data.
-func unmarkedInTesting(in *Prepared) error {
+// UnmarkedInTesting refuses a submission that a partner in testing would take for production data.
+func UnmarkedInTesting(partner, syntax string) error {
 	cause := "the interchange is not marked as test data. Set ISA15 to T or UNB 0035 to 1"
-	if in.Syntax == edi.SyntaxXML {
+	if syntax == edi.SyntaxXML {
 		cause = "an XML document cannot be marked as test data. Test the connection instead"
 	}
 	return &Refusal{Code: CodeInvalid, Detail: fmt.Sprintf("Partner %s is in testing, but %s. If the document is real, submit it "+
-		"after the partner has gone live.", in.Partner.ID, cause)}
+		"after the partner has gone live.", partner, cause)}
 }
