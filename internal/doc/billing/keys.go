@@ -12,8 +12,9 @@ import (
 const MaxCandidates = 16
 
 const (
-	maxMonths = 36     // of a period that have keys
-	maxKeys   = 10_000 // of one bill, for orders by day and for subjects by month
+	maxBilledMonths = 11 * 12 // a longer period, such as one that ends in 9999, is the term of a contract
+	termMonths      = 36      // of such a term that have keys
+	maxKeys         = 10_000  // of one bill, for orders by day and for subjects by month
 )
 
 // Keys returns the keys under which to store b, for each name of its supplier.
@@ -212,8 +213,11 @@ func (p *part) months() (first, last int64) {
 	if p.from == 0 {
 		return 1, 0
 	}
-	last = monthOf(p.to - 1)
-	return max(monthOf(p.from), last-maxMonths+1), last
+	first, last = monthOf(p.from), monthOf(p.to-1)
+	if last-first >= maxBilledMonths {
+		return last - termMonths + 1, last
+	}
+	return first, last
 }
 
 func monthOf(day int64) int64 {

@@ -66,3 +66,13 @@ func TestAnOriginalIsFoundBehindACrowd(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFirstMonthOfALongPeriodIsNotBilledAgain(t *testing.T) {
+	var index Index[int]
+	prepaid := bill("FIRST-1 10-01" + october + "| A 6000")
+	prepaid.parts[0].to += 5 * 365
+	index.Add("", prepaid, 1)
+	if found := index.Find("", bill("LAST-2 11-16"+october+"| A 100")); len(found) != 1 {
+		t.Errorf("found %v", found)
+	}
+}

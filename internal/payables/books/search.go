@@ -157,7 +157,7 @@ type Result struct {
 	OrdersIn string                   // the destination that has the supplier's newest order, if any
 }
 
-// Search answers queries with at most three statements.
+// Search answers queries with at most two statements.
 func Search(ctx context.Context, db pgrows.Querier, queries ...Query) ([]Result, error) {
 	keys, orderKeys := make([][]int64, len(queries)), make([][]int64, len(queries))
 	for i, q := range queries {
@@ -166,29 +166,9 @@ func Search(ctx context.Context, db pgrows.Querier, queries ...Query) ([]Result,
 			orderKeys[i] = vendorKeys(ledger.Orders, q.Organisation, q.Aliases)
 		}
 	}
-	found, err := find(ctx, db, slices.Concat(keys...), billing.MaxCandidates)
+	found, err := find(ctx, db, slices.Concat(keys...), unlimited)
 	if err != nil {
 		return nil, err
-	}
-	var crowded []int64
-	for i, q := range queries {
-		full := slices.DeleteFunc(slices.Clone(keys[i]), func(key int64) bool { return len(found[key]) < billing.MaxCandidates })
-		if len(full) == 0 {
-			continue
-		}
-		for _, alias := range q.Aliases {
-			crowded = append(crowded, q.Bill.FurtherProbes(q.Organisation, alias, full)...)
-		}
-	}
-	for key, list := range found {
-		found[key] = list[:min(len(list), billing.MaxCandidates)]
-	}
-	all, err := find(ctx, db, crowded, unlimited)
-	if err != nil {
-		return nil, err
-	}
-	for _, key := range crowded {
-		found[key] = all[key]
 	}
 	orders, err := find(ctx, db, slices.Concat(orderKeys...), 1)
 	if err != nil {

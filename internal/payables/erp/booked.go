@@ -161,7 +161,8 @@ func (h *Handover) BlockedInERP() bool {
 	return h.Entry.Payment == adapter.PaymentBlocked && !h.removed() && !h.paid()
 }
 
-// The status is read for watchFor after the delivery, but only for watchRemovedFor after a confirmed withdrawal.
+// The status is read for watchFor after the delivery, but only for watchRemovedFor after a confirmed withdrawal. It is read for
+// longer while a row of the work queue depends on it.
 const (
 	watchFor        = 366 * 24 * time.Hour
 	watchRemovedFor = 90 * 24 * time.Hour
@@ -207,7 +208,9 @@ func (h *Handover) learn(r adapter.Result, place string, now time.Time) {
 	}
 	settled := h.State == Withdrawn && h.removed() && now.Sub(h.Since) > watchRemovedFor
 	final := h.paid() || h.Ref.Advice && h.Entry.Status == documents.Posted
-	if final && !h.watchesFormer(now) || r.Pickup == adapter.Collected || settled || now.Sub(h.Attempted) > watchFor {
+	awaited := h.Confirmation() == Awaited || h.Problem != ""
+	expired := now.Sub(h.Attempted) > watchFor && !awaited
+	if final && !h.watchesFormer(now) || r.Pickup == adapter.Collected || settled || expired {
 		h.pollAt = nil
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
-// maxLoadAdvices is the number of an order's latest despatch advices that are searched for a bill of lading.
-const maxLoadAdvices = 200
+// loadAdvicesAtOnce is the number of an order's despatch advices that are searched together, from the latest to the oldest.
+const loadAdvicesAtOnce = 200
 
 // needsLoads reports whether only the despatch advices of u's order can show what was despatched for it.
 func (u *Unlinked) needsLoads() bool {
@@ -55,14 +55,27 @@ func (x *investigation) findLoads(ctx context.Context) error {
 			continue
 		}
 		slices.SortFunc(refs, func(a, b documents.Ref) int { return slices.Compare(b.ID[:], a.ID[:]) })
-		headers, err := refs[:min(len(refs), maxLoadAdvices)].Load(ctx, x.tx, documents.WithDetail)
+		if err := x.searchLoads(ctx, citing[order], refs); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// searchLoads reads advices until each invoice has found some.
+func (x *investigation) searchLoads(ctx context.Context, invoices []*Unlinked, advices documents.Refs) error {
+	for chunk := range slices.Chunk(advices, loadAdvicesAtOnce) {
+		headers, err := chunk.Load(ctx, x.tx, documents.WithDetail)
 		if err != nil {
 			return err
 		}
-		for _, u := range citing[order] {
+		for _, u := range invoices {
 			for i := range headers {
 				x.considerLoad(u, &headers[i])
 			}
+		}
+		if invoices = slices.DeleteFunc(invoices, func(u *Unlinked) bool { return u.byLading || u.sameDay != nil }); len(invoices) == 0 {
+			break
 		}
 	}
 	return nil

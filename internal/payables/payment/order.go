@@ -25,6 +25,7 @@ type OrderEvidence struct {
 	Unlinked       matching.Verdict // the result of matching.Investigate
 	SharedExcess   []chain.Finding  // by how much it exceeds its despatch advices together with other invoices, without an order
 	PurgedSharer   string           // the number of one of those invoices, if it has been purged
+	TooManySharers bool             // not all of those invoices could be added up
 	Uncredited     []chain.Finding  // the further warnings that it has without the order's unreleased credits
 	Rivals         []Other          // invoices that exceed the order if this one is counted
 	Recount        string           // describes the goods that a released invoice lacks by the ERP's current receipts
@@ -108,6 +109,11 @@ func checkSharedExcess(e *Evidence) []Reason {
 	if e.PurgedSharer != "" {
 		reasons = append(reasons, because(OrderNotCompared,
 			"Invoice %s for the same shipment has been purged, so the quantities could not be added up.", e.PurgedSharer)...)
+		reasons[len(reasons)-1].Level = shipmentLevel
+	}
+	if e.TooManySharers {
+		reasons = append(reasons, because(OrderNotCompared,
+			"More than %d other invoices bill the same shipment, so the quantities could not be added up.", maxSharingInvoices)...)
 		reasons[len(reasons)-1].Level = shipmentLevel
 	}
 	return reasons
@@ -282,7 +288,8 @@ func (a *assessment) addOrderEvidence(ctx context.Context, x *Payment, e *Eviden
 	}
 	e.OrderEvidence = OrderEvidence{Order: verdict.Result, OrderReason: verdict.Reason, Unlinked: a.unlinked[x.Document],
 		OrderWarnings: verdict.Warnings, RequireOrder: a.partners[x.Partner].Policy.RequireOrder,
-		SharedExcess: a.balances[x.Document].Warnings, PurgedSharer: a.balances[x.Document].purged}
+		SharedExcess: a.balances[x.Document].Warnings, PurgedSharer: a.balances[x.Document].purged,
+		TooManySharers: a.balances[x.Document].crowded}
 	e.OrderLevel = verdict.Level
 	if x.WasReleased {
 		e.Recount = verdict.Shortage

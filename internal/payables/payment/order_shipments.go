@@ -16,14 +16,15 @@ import (
 // This file loads the other invoices of an invoice's shipments, under every name of their despatch advices, for
 // matching.BalanceShipments. It runs no statement for an invoice without an advice.
 
-// maxSharingInvoices is the number of the latest other invoices that are added up with an invoice.
+// maxSharingInvoices is the number of other invoices that can be added up with an invoice.
 const maxSharingInvoices = 200
 
 // shipmentBalance is the balance of an invoice's shipments. It has warnings only if no other check reports the excess.
 type shipmentBalance struct {
 	chain.Balance
-	purged string      // the number of another invoice whose quantities are no longer known
-	others []uuid.UUID // whose statuses it depends on
+	purged  string      // the number of another invoice whose quantities are no longer known
+	crowded bool        // it has more than maxSharingInvoices others, and no other limit
+	others  []uuid.UUID // whose statuses it depends on
 }
 
 // shipmentBalancer finds the balances for a batch.
@@ -38,7 +39,11 @@ type balanceSubject struct {
 	invoice    *matching.Unlinked
 	lacksOrder bool
 	bills      []*storedBill // the other invoices, and then their credit notes
+	crowded    bool          // bills omits the oldest invoices
 }
+
+// dependsOnBalance reports whether the invoice has yet to be released, and has no order that limits it.
+func (s *balanceSubject) dependsOnBalance() bool { return s.lacksOrder && !s.invoice.Released }
 
 // run returns the balances by invoice. batch holds the statuses that are being decided.
 func (b *shipmentBalancer) run(ctx context.Context, batch []*Payment) (map[uuid.UUID]shipmentBalance, error) {
@@ -69,7 +74,7 @@ func (b *shipmentBalancer) run(ctx context.Context, batch []*Payment) (map[uuid.
 	}
 	balances := map[uuid.UUID]shipmentBalance{}
 	for i, s := range b.subjects {
-		balance := shipmentBalance{Balance: results[i]}
+		balance := shipmentBalance{Balance: results[i], crowded: s.crowded && s.dependsOnBalance()}
 		if !s.lacksOrder || b.areDuplicates(s, list[i].Others) {
 			balance.Warnings = nil
 		}
@@ -116,6 +121,7 @@ func (b *shipmentBalancer) findInvoices(ctx context.Context) error {
 	}
 	for i, s := range b.subjects {
 		bills := slices.DeleteFunc(candidates[i], func(c *storedBill) bool { return !billing.QuantitiesAddUp(c.Bill, s.invoice.Bill) })
+		s.crowded = len(bills) > maxSharingInvoices
 		s.bills = bills[max(0, len(bills)-maxSharingInvoices):]
 	}
 	b.subjects = slices.DeleteFunc(b.subjects, func(s *balanceSubject) bool { return len(s.bills) == 0 })
@@ -185,8 +191,7 @@ func (b *shipmentBalancer) load(ctx context.Context, batch []*Payment) error {
 // purge takes no release back.
 func (b *shipmentBalancer) isPurgedBefore(s *balanceSubject, other *storedBill) bool {
 	purgedInvoice := b.loaded[other.document] == nil && !other.IsCredit()
-	undecided := s.lacksOrder && !s.invoice.Released
-	return purgedInvoice && undecided && !slices.Contains(b.similar[s.Document].duplicates, other)
+	return purgedInvoice && s.dependsOnBalance() && !slices.Contains(b.similar[s.Document].duplicates, other)
 }
 
 // countedBefore omits purged invoices, whose quantities are no longer known.

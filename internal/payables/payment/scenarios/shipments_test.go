@@ -102,3 +102,55 @@ func TestInvoicesAreBalancedWithTheirShipments(t *testing.T) {
 		})
 	}
 }
+
+// sendMany sends one interchange with n messages of a type. message returns the segments of one, from BGM on.
+func (r *rig) sendMany(kind string, n int, message func(i int) string) {
+	r.T.Helper()
+	r.reference++
+	text := fmt.Sprintf("UNB+UNOC:3+%s:14+9520002000019:14+261221:09%02d+%[2]d'", gln, r.reference)
+	var messages []string
+	for i := range n {
+		body := message(i)
+		messages = append(messages, fmt.Sprintf("UNH+%d+%s:D:96A:UN'%sUNT+%d+%[1]d'", i+1, kind, body, strings.Count(body, "'")+2))
+	}
+	r.Receive("acme", "", fmt.Sprintf("%s%sUNZ+%d+%d'", text, strings.Join(messages, ""), n, r.reference))
+	r.Assess()
+}
+
+func TestNoLimitReleasesAnInvoiceUnchecked(t *testing.T) {
+	const parties = "NAD+SU+" + gln + "::9'NAD+BY+9520002000019::9'"
+	t.Run("price of the oldest of 2,100 open orders", func(t *testing.T) {
+		r := newRig(t)
+		r.order(10)
+		r.sendMany("ORDERS", 2100, func(i int) string {
+			return fmt.Sprintf("BGM+220+BE-%d+9'DTM+137:20261202:102'%sCUX+2:EUR:9'LIN+1++A%[1]d:SA'QTY+21:1'PRI+AAA:5'UNS+S'", i, parties)
+		})
+		r.sendMany("INVOIC", 2, func(i int) string {
+			return fmt.Sprintf("BGM+380+R%d+9'DTM+137:2026120%d:102'%sCUX+2:EUR:4'LIN+1++4006381333931:EN'"+
+				"QTY+47:1'MOA+203:%d'PRI+AAA:%[4]d'UNS+S'MOA+86:%[4]d'", i+1, i+5, parties, 10+10*i)
+		})
+		r.expectDuplicates("acme", "R1 R2:blocked")
+	})
+	t.Run("short load under the oldest of 251 bills of lading", func(t *testing.T) {
+		r := newRig(t)
+		r.advise("L1", 5, lading, 5)
+		r.sendMany("DESADV", 250, func(i int) string {
+			return fmt.Sprintf("BGM+351+LS-%d+9'DTM+137:20261206:102'RFF+BM:9%03[1]d'RFF+ON:PO-9'%sCPS+1'LIN+1++4006381333931:EN'QTY+12:%d'", i, parties, i+20)
+		})
+		r.bill("R1", 7, lading, 10, 10)
+		r.expectDuplicates("acme", "R1:blocked")
+	})
+	t.Run("excess over an advice whose first invoice is one of 251", func(t *testing.T) {
+		r := newRig(t)
+		r.advise("L1", 5, "", 1000)
+		bill := func(number, store, quantity int) string {
+			return fmt.Sprintf("BGM+380+R%d+9'DTM+137:20261206:102'RFF+AAK:L1'%sNAD+DP+S%d::92'CUX+2:EUR:4'LIN+1++4006381333931:EN'"+
+				"QTY+47:%d'MOA+203:%[4]d'PRI+AAA:1'UNS+S'MOA+86:%[4]d'", number, parties, store, quantity)
+		}
+		r.sendMany("INVOIC", 1, func(int) string { return bill(1, 1, 750) })
+		r.sendMany("INVOIC", 250, func(i int) string { return bill(1000+i, 1000+i, 1) })
+		r.sendMany("INVOIC", 1, func(int) string { return bill(2, 2, 500) })
+		r.is("status of the excess", r.One(`select status from payment where number = 'R2'`), "blocked")
+		r.is("status of the first invoice", r.One(`select status from payment where number = 'R1'`), "released")
+	})
+}
