@@ -113,7 +113,8 @@ type QueueItem struct {
 	Risk    string `json:"risk" enum:"critical,high,medium,low"`
 	Partner string `json:"partner,omitempty"`
 	Subject
-	Summary string    `json:"summary"` // What happened, in one line
+	Summary string    `json:"summary"`                         // What happened, in one line
+	Remedy  string    `json:"remedy,omitempty" amounts:"keep"` // What to do about it. Some failures have that in their diagnoses instead
 	Since   time.Time `json:"since,omitzero"`
 	// The due date that the invoice states, as CCYY-MM-DD; of several invoices, the earliest
 	DueDate string `json:"due_date,omitempty"`

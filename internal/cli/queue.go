@@ -89,6 +89,9 @@ func (c *queueList) Run(a *app) error {
 		if out.WriteString(line); i == 0 || i > len(items) {
 			continue
 		}
+		if remedy := items[i-1].Remedy; remedy != "" {
+			fmt.Fprintf(&out, "    %s\n", display.Printable(remedy))
+		}
 		for text := range strings.Lines(items[i-1].Request) {
 			fmt.Fprintf(&out, "    > %s\n", display.Printable(strings.TrimSpace(text)))
 		}

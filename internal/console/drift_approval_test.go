@@ -18,7 +18,7 @@ func TestASoleAdministratorCanFinishADrift(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	path := r.drift("", billed("A", "RE-4711", "119.00"), billed("A", "RE-4711", "129.00"))
-	r.shows(r.open("/queue"), ">RE-4711</td>")
+	r.shows(r.open("/queue"), ">RE-4711</span>")
 	r.shows(r.open(path), `value="replace"`, `value="keep_original"`, `!value="process_as_new"`,
 		`id="unavailable"`, `!id="alone"`)
 	if a := r.send(webtest.Response{}, path+"/alone"); a.Status != http.StatusConflict {

@@ -37,7 +37,7 @@ func TestOverviewBeginsWithTheFiveWorstRowsAndIsNotGreenWhileTrafficIsBlocked(t 
 	r.shows(r.open("/"), say("overview.healthy"), "SMALL", `!id="blocked"`)
 	r.blockBolt()
 	r.postJSON("operator", "/queue/assign", map[string]any{"item_ids": []string{"none"}, "person": ""}, nil) // it renews the counts
-	r.before(r.open("/"), `id="blocked"`, "Bolt", say("cause.title.constant_transport_id"), "SMALL", say("overview.prevented"))
+	r.before(r.open("/"), `id="blocked"`, say("cause.title.constant_transport_id"), "Bolt", "SMALL", say("overview.prevented"))
 
 	for n := range 5 { // these outrank the blocked partner
 		r.drift("", edited(n), edited(n, "::9'NAD+BY", fmt.Sprintf("::9++Payee %d'NAD+BY", n)))

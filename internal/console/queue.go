@@ -115,6 +115,26 @@ func riskTone(risk string) string {
 // Icon returns the name of the icon for the item's kind.
 func (r workRow) Icon() string { return workIcons[r.Kind] }
 
+// HasAmount reports whether the row shows an amount.
+func (r workRow) HasAmount() bool {
+	if r.Problem != nil {
+		return len(r.Problem.Amounts) > 0
+	}
+	return r.Amount.Valid()
+}
+
+// Occurrences says what a row of several items counts. It returns "" if the title has that number.
+func (r workRow) Occurrences() string {
+	switch p := r.Problem; {
+	case r.Group != nil:
+		return sayCount("cause.interchanges", p.Count)
+	case p.Count == 1, strings.Contains(" "+r.Summary, " "+locale.Number(p.Count)+" "):
+		return ""
+	default:
+		return sayCount("queue.members", p.Count)
+	}
+}
+
 // Overdue reports whether the due date has passed.
 func (r workRow) Overdue() bool {
 	return r.DueDate != "" && r.DueDate < time.Now().UTC().Format(time.DateOnly)

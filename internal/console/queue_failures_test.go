@@ -130,5 +130,5 @@ func TestFailureIsTitledWithThePartnersName(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	r.Receive("acme", "", strings.Replace(billed("A", "RE-1", "119.00"), "UNT+14", "UNT+99", 1))
-	r.shows(r.open(link("/failures", "kind", "rejection")), ">"+r.Directory.Partner("acme").Name+"</a></th>", say("failures.remedy"))
+	r.shows(r.open(link("/failures", "kind", "rejection")), "<strong>"+r.Directory.Partner("acme").Name+"</strong>", say("failures.remedy"))
 }

@@ -65,7 +65,7 @@ func (r operatorRig) wantQueued(partner, cause string, n int) string {
 	var summaries []string
 	for _, item := range queue.Items {
 		if item.Cause == cause {
-			summaries = append(summaries, item.Summary)
+			summaries = append(summaries, item.Summary+" "+item.Remedy)
 		}
 	}
 	if len(summaries) != n {

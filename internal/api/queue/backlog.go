@@ -118,46 +118,76 @@ func (s *Search) addCatchingUp(ctx context.Context, item Item, subscriptions fun
 	return err
 }
 
-// waitsElsewhere reports whether something that a stop has delayed is still missing, and is now counted by another row. The end
-// of that stop is then not known yet.
-func (s *Search) waitsElsewhere(ctx context.Context, n notice, reported time.Time, open rowSet) (waits bool, err error) {
-	ofOne := n.Kind == "subscription" || n.Kind == "parked_events"
-	switch {
-	case n.Kind == "disk":
-		for _, r := range open {
-			waits = waits || r.lead.Reason == "disk-low"
-		}
-		return waits, nil
-	case n.Kind == "source":
-		for _, r := range open {
-			origin, _, _ := strings.Cut(r.lead.remote, " ")
-			name, fromSource := strings.CutPrefix(origin, "source=")
-			waits = waits || fromSource && s.isItemOf(n, Item{Reason: name})
-		}
-		return waits, nil
-	case ofOne, n.Kind == pausedDelivery, n.Kind == FeedStall:
-	case n.Kind != noWorkers || !s.isItemOf(n, Item{Reason: unattendedEvents}):
+// The values of Kind.WaitsElsewhere follow.
+
+func deliveriesWereRefused(_ context.Context, _ *Search, stop endedStop) (waits bool, err error) {
+	for _, r := range stop.open {
+		waits = waits || r.lead.Reason == "disk-low"
+	}
+	return waits, nil
+}
+
+func recordsWereRefused(_ context.Context, s *Search, stop endedStop) (waits bool, err error) {
+	for _, r := range stop.open {
+		origin, _, _ := strings.Cut(r.lead.remote, " ")
+		name, fromSource := strings.CutPrefix(origin, "source=")
+		waits = waits || fromSource && s.isItemOf(stop.notice, Item{Reason: name})
+	}
+	return waits, nil
+}
+
+func ownEventsAreParked(ctx context.Context, s *Search, stop endedStop) (bool, error) {
+	_, parked, err := s.parkedSince(ctx, stop, s.subscriptionOf(stop))
+	return parked, err
+}
+
+func ownEventsWait(ctx context.Context, s *Search, stop endedStop) (bool, error) {
+	return s.eventsWait(ctx, stop, s.subscriptionOf(stop))
+}
+
+func anyEventsWait(ctx context.Context, s *Search, stop endedStop) (bool, error) {
+	return s.eventsWait(ctx, stop, func(string) bool { return true })
+}
+
+func unattendedEventsWait(ctx context.Context, s *Search, stop endedStop) (bool, error) {
+	if !s.isItemOf(stop.notice, Item{Reason: unattendedEvents}) {
 		return false, nil
 	}
+	return anyEventsWait(ctx, s, stop)
+}
+
+// subscriptionOf selects the subscription that a problem is about.
+func (s *Search) subscriptionOf(stop endedStop) func(name string) bool {
+	return func(name string) bool { return s.isItemOf(stop.notice, Item{Reason: name}) }
+}
+
+// parkedSince returns the selected subscriptions, without those that send email, and whether they have an event that is being
+// resent or was parked after a stop was reported.
+func (s *Search) parkedSince(ctx context.Context, stop endedStop, selects func(string) bool) (names []string, parked bool, err error) {
 	list, err := s.Subscriptions.List(ctx)
 	if err != nil {
-		return false, err
+		return nil, false, err
 	}
-	var names []string
 	for _, sub := range list {
-		if sub.Mail == nil && (!ofOne || s.isItemOf(n, Item{Reason: sub.Name})) {
+		if sub.Mail == nil && selects(sub.Name) {
 			names = append(names, sub.Name)
 		}
 	}
 	if err := s.Subscriptions.Pool.QueryRow(ctx, `
 		select exists (select from subscription_event where subscription = any($1) and (since >= $2 or state = 1))`,
-		names, reported).Scan(&waits); err != nil {
-		return false, fmt.Errorf("look for parked events: %w", err)
+		names, stop.reported).Scan(&parked); err != nil {
+		return nil, false, fmt.Errorf("look for parked events: %w", err)
 	}
-	if waits || n.Kind == "parked_events" {
-		return waits, nil
+	return names, parked, nil
+}
+
+// eventsWait reports whether the selected subscriptions have an event that a stop has delayed, parked or not.
+func (s *Search) eventsWait(ctx context.Context, stop endedStop, selects func(string) bool) (bool, error) {
+	names, parked, err := s.parkedSince(ctx, stop, selects)
+	if parked || err != nil {
+		return parked, err
 	}
 	backlogs, err := s.backlogs(ctx, names)
-	late := later(reported, s.Now.Add(-promptDelivery))
+	late := later(stop.reported, s.Now.Add(-promptDelivery))
 	return slices.ContainsFunc(backlogs, func(b backlog) bool { return b.Oldest != nil && b.Oldest.Before(late) }), err
 }

@@ -33,7 +33,9 @@ func (s *Search) withoutCorrected(ctx context.Context, list []rejection) ([]reje
 		return nil, err
 	}
 	for i, r := range list {
-		list[i].keyAccepted = correctedUnderItsKey(keys[r.Content().Ref], r)
+		key := keys[r.Content().Ref]
+		list[i].hasReference = key != nil && key.Kind == dedup.Interchange && key.ID != dedup.DigestKey(r.Content().SHA256)
+		list[i].keyAccepted = correctedUnderItsKey(key, r)
 	}
 	// The sender may have left documents out, or reused the reference, so the key alone counts only if they have no known numbers.
 	list = slices.DeleteFunc(list, func(r rejection) bool { return r.keyAccepted && len(awaitedDocuments(r)) == 0 })
@@ -51,6 +53,12 @@ func (s *Search) withoutCorrected(ctx context.Context, list []rejection) ([]reje
 		}
 	}
 	return open, nil
+}
+
+// correctionIsRecognisable reports whether withoutCorrected would omit the rejection after a corrected file has arrived.
+func (r rejection) correctionIsRecognisable() bool {
+	awaited := awaitedDocuments(r)
+	return r.hasReference || len(awaited) > 0 && awaited[0].Type != ""
 }
 
 // correctedUnderItsKey reports whether a later interchange was accepted under the key, in the same epoch.

@@ -21,6 +21,7 @@ func findStoppedBackups(ctx context.Context, s *Search) error {
 	switch {
 	case unreadable != nil: // it must not hide the other rows; the next backup replaces the record
 		item.Summary = locale.Say("queue.backup.unknown")
+		item.Remedy = locale.Say("queue.backup.unknown.remedy")
 		item.Detail = unreadable.Error()
 		s.Add(item)
 		return nil
@@ -30,6 +31,7 @@ func findStoppedBackups(ctx context.Context, s *Search) error {
 	item.Since = state.Deadline()
 	item.Last = later(item.Since, state.Attempted)
 	item.Summary = locale.Say("queue.backup.stopped", state.Since.UTC().Format(time.DateTime))
+	item.Remedy = locale.Say("queue.backup.stopped.remedy")
 	item.Detail = strings.Join(strings.Fields(state.Failure), " ")
 	dismissed, err := s.lastDismissal(ctx, item.ID)
 	if err == nil && item.Last.After(dismissed) {

@@ -51,6 +51,7 @@ func findUncheckedAdoptions(ctx context.Context, s *Search) (err error) {
 	}
 	s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID(uncheckedDuplicates), Kind: api.QueueFailure, Cause: "unchecked_duplicates",
 		Risk: "high", Partner: sole(affected), Since: oldest.LastAt, Summary: locale.Count("queue.unchecked_duplicates", count),
-		Page: api.WithQuery(api.Path("messages", oldest.Partner, oldest.ID), "sha256", fmt.Sprintf("%x", oldest.Variants[0].SHA256))}})
+		Remedy: locale.Say("queue.unchecked_duplicates.remedy"),
+		Page:   api.WithQuery(api.Path("messages", oldest.Partner, oldest.ID), "sha256", fmt.Sprintf("%x", oldest.Variants[0].SHA256))}})
 	return nil
 }

@@ -79,6 +79,7 @@ type rejection struct {
 	first            time.Time // the first one
 	numbersPosted    bool      // documents with its numbers have arrived since
 	keyAccepted      bool      // see correctedUnderItsKey
+	hasReference     bool      // its key is a control reference, which a correction can repeat
 }
 
 func rejectionID(d *journal.Delivery) string {
@@ -179,6 +180,9 @@ func (s *Search) itemOfRejection(r rejection) Item {
 		item.Expires = r.Received.Add(Window)
 	} else {
 		s.keepRow(&item, item.ID, r.first, r.Delivery, essentialsOf(r.Receipt))
+	}
+	if !r.correctionIsRecognisable() {
+		item.ends = "unrecognisable"
 	}
 	item.Letter = gateway.Letter{Partner: r.Partner, MessageID: content.ID, Digest: r.Delivery.SHA256}
 	if len(r.DocumentNumbers) > 0 {

@@ -19,16 +19,18 @@ func findLostMessages(ctx context.Context, s *Search) error {
 	for _, l := range losses {
 		item := api.QueueItem{ID: l.ItemID(), Kind: api.QueueFailure,
 			Cause: api.CauseLostMessages, Risk: "high", Partner: l.Partner, Since: l.RestoredAt,
-			Summary: locale.Say("restore.lost", l.Partner), Page: api.Path("partners", l.Partner)}
+			Summary: locale.Say("restore.lost"), Remedy: locale.Say("restore.lost.remedy", l.Partner), Page: api.Path("partners", l.Partner)}
 		if l.Partner == "" {
 			item.Supplier = locale.Say("restore.all_partners")
 			item.Summary = locale.Say("restore.unlogged")
+			item.Remedy = locale.Say("restore.unlogged.remedy")
 			item.Request = locale.Say("restore.unlogged_request", l.Since.Add(-time.Minute).UTC().Format(time.DateTime),
 				l.RestoredAt.UTC().Format(time.DateTime))
 			item.Page = "/partners"
 		}
 		if l.Unwitnessed {
 			item.Summary = locale.Say("restore.unwitnessed", l.Since.UTC().Format(time.DateTime), l.RestoredAt.UTC().Format(time.DateTime))
+			item.Remedy = locale.Say("restore.unwitnessed.remedy")
 			item.Request = "" // nobody should resend unless there was a restore
 		}
 		s.Add(Item{QueueItem: item, Unfinished: l.Partner != ""})
@@ -57,13 +59,13 @@ func findChangedIDs(ctx context.Context, s *Search) error {
 	}
 	changes, err := s.Restores.ChangedIDs(ctx)
 	for _, c := range changes {
-		summary := locale.Say("restore.new_event_ids")
+		text := "restore.new_event_ids"
 		if c.Cause == api.CauseNewDocumentIDs {
-			summary = locale.Say("restore.new_document_ids")
+			text = "restore.new_document_ids"
 		}
 		s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID(c.Cause, c.RestoredAt.UnixMicro()), Kind: api.QueueFailure, Cause: c.Cause,
-			Risk: "high", Since: c.RestoredAt, Subject: api.Subject{Supplier: locale.Say("restore.all_partners")}, Summary: summary,
-			Page: "/partners"}})
+			Risk: "high", Since: c.RestoredAt, Subject: api.Subject{Supplier: locale.Say("restore.all_partners")},
+			Summary: locale.Say(text), Remedy: locale.Say(text + ".remedy"), Page: "/partners"}})
 	}
 	return err
 }
@@ -97,12 +99,12 @@ func findUncertainVersions(ctx context.Context, s *Search) error {
 	}
 	versions, err := s.Restores.UncertainVersions(ctx, api.DismissalAction)
 	for _, v := range versions {
-		summary := locale.Say("restore.version", v.Number)
+		summary, remedy := locale.Say("restore.version", v.Number), locale.Say("restore.version.remedy")
 		if v.Number == "" {
-			summary = locale.Say("restore.unnumbered")
+			summary, remedy = locale.Say("restore.unnumbered"), locale.Say("restore.unnumbered.remedy")
 		}
 		s.Add(Item{QueueItem: api.QueueItem{ID: v.Item, Kind: api.QueueFailure, Cause: api.CauseUncertainVersion, Risk: "high",
-			Partner: v.Partner, Since: v.ReceivedAt, Summary: summary, Page: api.Path("documents", v.Document)}})
+			Partner: v.Partner, Since: v.ReceivedAt, Summary: summary, Remedy: remedy, Page: api.Path("documents", v.Document)}})
 	}
 	return err
 }

@@ -23,7 +23,7 @@ func findReversals(ctx context.Context, s *Search) error {
 		s.Add(Item{Reason: t.Subscription, Count: t.Count, words: t.Subscription, list: page, QueueItem: api.QueueItem{
 			ID: api.ItemID(reversals, t.Partner, t.Subscription), Kind: api.QueueFailure, Cause: reversals,
 			Risk: "high", Partner: t.Partner, Since: orZero(t.Since), Page: page,
-			Summary: locale.Count("queue.reversal", t.Count, t.Subscription)}})
+			Summary: locale.Count("queue.reversal", t.Count, t.Subscription), Remedy: locale.Say("queue.reversal.remedy")}})
 	}
 	return nil
 }

@@ -32,6 +32,7 @@ func findPausedDelivery(ctx context.Context, s *Search) error {
 		return err
 	case hold.By == "":
 		item.countAs(waiting, "queue.paused_by_gateway")
+		item.Remedy = locale.Say("queue.paused_by_gateway.remedy")
 	case waiting > 0:
 		item.countAs(waiting, "queue.paused_delivery", hold.By)
 	default:

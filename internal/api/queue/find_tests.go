@@ -56,6 +56,7 @@ func findTests(ctx context.Context, s *Search) error {
 			item.Rejected = &dedup.Asked{Ref: dedup.Ref{Partner: k.Partner, ID: k.entry.Key}, SHA256: [32]byte(k.entry.SHA256)}
 		}
 		item.Summary = locale.Count(item.title, item.Count)
+		item.Remedy = locale.Say(item.title + ".remedy")
 		s.Add(item)
 	}
 	return err

@@ -68,6 +68,7 @@ func (s *Search) findUnattendedJobs(ctx context.Context) error {
 	switch {
 	case stopped:
 		item.countAs(waiting, "queue.no_workers")
+		item.Remedy = locale.Say("queue.no_workers.remedy")
 	case waiting > 0 && !reported.IsZero() && oldest.Before(later(reported, s.Now.Add(-promptDelivery))):
 		item.countAs(waiting, "queue.jobs_catching_up")
 	default:
@@ -132,6 +133,7 @@ func (s *Search) findUnattendedEvents(ctx context.Context, item Item) (found boo
 		return false, err
 	}
 	item.countAs(events, "queue.no_event_workers")
+	item.Remedy = locale.Say("queue.no_event_workers.remedy")
 	s.Add(item)
 	return true, nil
 }

@@ -62,33 +62,19 @@ func droppingEvents(reason string) []surrender {
 	return []surrender{{"subscription.deleted", item}, {"subscription.applied", item}, {"event.dismissed", item}}
 }
 
-// surrenders lists them by kind.
-var surrenders = map[string][]surrender{
-	"dead_letter": {{"message.discarded", nil}},
-	uncheckedDuplicates: {{"message.discarded", func(_ accounts.Entry, d surrenderDetail) (item Item) {
-		if d.Discarded == 0 { // otherwise it was a dead letter
-			item.ID = api.ItemID(uncheckedDuplicates)
-		}
-		return item
-	}}},
-	"gap":            {{"gap.dismissed", nil}},
-	lostMessages:     {{"recovery.closed", nil}},
-	reversals:        {{"subscription.deleted", itemOfSubject}},
-	skippedDocuments: {{"subscription.deleted", itemOfSubject}},
-	"parked_events":  {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject}},
-	"subscription": {{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject},
-		{"subscription.applied", itemOfNarrowing}},
-	pausedDelivery: droppingEvents(pausedDelivery),
-	FeedStall:      droppingEvents(FeedStall),
-	noWorkers:      droppingEvents(unattendedEvents),
-	"source":       {{"source.deleted", itemOfSubject}},
-	"send":         {{"outbound.cancel", itemOfSend}, {"outbound.close", itemOfSend}},
-	"paused_queue": {{"outbound.cancel", nil}},
-	"mail": {
-		{"source.record_dismissed", func(_ accounts.Entry, d surrenderDetail) Item { return Item{Reason: mailWords(d.Source, d.Cause)} }},
-		{"source.deleted", func(e accounts.Entry, d surrenderDetail) Item { return Item{Reason: mailWords(e.Subject, d.Cause)} }},
-	},
-	uncertainOriginals: {{"recovery.originals_skipped", itemOfUncertainOriginals}, {"subscription.deleted", itemOfUncertainOriginals}},
+func itemOfUncheckedDuplicates(_ accounts.Entry, d surrenderDetail) (item Item) {
+	if d.Discarded == 0 { // otherwise it was a dead letter
+		item.ID = api.ItemID(uncheckedDuplicates)
+	}
+	return item
+}
+
+func itemOfDismissedMail(_ accounts.Entry, d surrenderDetail) Item {
+	return Item{Reason: mailWords(d.Source, d.Cause)}
+}
+
+func itemOfDeletedMailbox(e accounts.Entry, d surrenderDetail) Item {
+	return Item{Reason: mailWords(e.Subject, d.Cause)}
 }
 
 // countOf returns how much an action has given up. It is 0 if that is not known.
@@ -166,7 +152,7 @@ func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data
 			data.DismissedAmounts = append(data.DismissedAmounts, problemevent.Money{Currency: sum.Currency, Amount: sum.Amount.String()})
 		}
 	}
-	for _, rule := range surrenders[n.Kind] {
+	for _, rule := range s.queue.kindNamed(n.Kind).GivenUpBy {
 		if err != nil {
 			break
 		}

@@ -42,6 +42,7 @@ type Item struct {
 	kind   *Kind
 	action string // replaces that of the kind
 	title  string // the key of the row's text, if it is not queue.row.KIND
+	ends   string // replaces Kind.Ends in the text of its row
 	words  string // {1} in that text
 	list   string // the page on which all members can be dealt with, if there is one
 	remote string // the origin of the latest refused request or record

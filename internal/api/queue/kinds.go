@@ -2,12 +2,13 @@
 //
 // A [Kind] finds its open occurrences, the items, in the stores. Items with the same fingerprint are one problem, which is
 // one row of the queue. Dismissal, recurrence and assignment (search.go), grouping (rows.go), ranking (select.go) and
-// notification (notify.go) are the same for every kind. A problem ends when it is no longer found. So that the purge does
+// notification (notify.go) follow from the fields of its kind. A problem ends when it is no longer found. So that the purge does
 // not end the items about missing documents, they have records of their own (keep.go).
 package queue
 
 import (
 	"context"
+	"time"
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/inbound/missing"
@@ -27,7 +28,20 @@ type Kind struct {
 	// Unannounced is set if an occurrence can begin without a write that wakes the background jobs.
 	Unannounced bool
 
+	// GivenUpBy lists the actions outside the queue after which a problem ends as dismissed, and not as resolved.
+	GivenUpBy []surrender
+	// WaitsElsewhere is set for a stop whose work can pass to another row. It reports whether something that the stop has delayed
+	// is still missing, so that the end of the problem is not known yet.
+	WaitsElsewhere func(context.Context, *Search, endedStop) (bool, error)
+
 	registered bool // by a layer above the gateway
+}
+
+// endedStop is a reported problem that a search no longer finds.
+type endedStop struct {
+	notice
+	reported time.Time
+	open     rowSet // the problems that the search has found
 }
 
 // Fingerprint is the set of values that the items of one problem share. If it is empty, each item is a problem.
@@ -81,8 +95,7 @@ const (
 // RestoreKinds are the kinds that show that the recovery from a restore is incomplete.
 var RestoreKinds = []string{lostMessages, changedIDs, uncertainOriginals}
 
-// Kinds lists the gateway's kinds. Each needs a scenario in scenarios/kinds_test.go, and an entry in surrenders if a person
-// can give up its items outside the queue.
+// Kinds lists the gateway's kinds. Each needs a scenario in scenarios/kinds_test.go.
 var Kinds = []Kind{
 	// Receiving.
 	{Name: Drifts, Find: findDrifts, By: byPartner | byReason, Stops: sometimes, Ends: "decided", Action: api.ActionDecide},
@@ -94,40 +107,58 @@ var Kinds = []Kind{
 	{Name: missing.TestingStage, Find: findTests, By: byPartner, Ends: "resent_live", Dismissal: ForGood},
 	{Name: missing.UnreadFile, Find: findUnreadFiles, By: byPartner, Ends: "read", Dismissal: ForGood},
 	{Name: unknownSenders, Find: findUnknownSenders, By: byPartner, Ends: "known", Dismissal: ForAWeek, Unannounced: true},
-	{Name: "dead_letter", Find: findDeadLetters, By: byPartner, Ends: "replayed", Action: api.ActionReevaluate},
-	{Name: uncheckedDuplicates, Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek},
-	{Name: stalledSources, Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
+	{Name: "dead_letter", Find: findDeadLetters, By: byPartner, Ends: "replayed", Action: api.ActionReevaluate,
+		GivenUpBy: []surrender{{"message.discarded", nil}}},
+	{Name: uncheckedDuplicates, Find: findUncheckedAdoptions, Ends: "replayed", Dismissal: ForAWeek,
+		GivenUpBy: []surrender{{"message.discarded", itemOfUncheckedDuplicates}}},
+	{Name: stalledSources, Find: findStalledSources, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true,
+		GivenUpBy: []surrender{{"source.deleted", itemOfSubject}}, WaitsElsewhere: recordsWereRefused},
 	{Name: strayFolders, Find: findStrayFolders, By: byReason, Stops: sometimes, Ends: "moved", Dismissal: ForAWeek},
-	{Name: "mail", Find: findMail, By: byReason, Ends: "assigned"},
+	{Name: "mail", Find: findMail, By: byReason, Ends: "assigned",
+		GivenUpBy: []surrender{{"source.record_dismissed", itemOfDismissedMail}, {"source.deleted", itemOfDeletedMailbox}}},
 
 	// Acknowledgements, events and outbound messages.
 	{Name: unsentAcknowledgements, Find: findUnsentAcknowledgements, Ends: "sent", Dismissal: ForAWeek},
 	{Name: "acknowledgement", Find: findFailingAcknowledgements, By: byPartner | byReason, Ends: "sent", Dismissal: ForAWeek},
-	{Name: "subscription", Find: findStoppedSubscriptions, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
-	{Name: skippedDocuments, Find: findSkippedDocuments, By: byReason, Ends: "backfilled", Dismissal: ForGood},
-	{Name: "parked_events", Find: findParkedEvents, By: byReason, Ends: "settled"},
-	{Name: reversals, Find: findReversals, By: byReason, Ends: "reversed"},
+	{Name: "subscription", Find: findStoppedSubscriptions, By: byReason, Stops: always, Ends: "delivered", Unannounced: true,
+		GivenUpBy:      []surrender{{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject}, {"subscription.applied", itemOfNarrowing}},
+		WaitsElsewhere: ownEventsWait},
+	{Name: skippedDocuments, Find: findSkippedDocuments, By: byReason, Ends: "backfilled", Dismissal: ForGood,
+		GivenUpBy: []surrender{{"subscription.deleted", itemOfSubject}}},
+	{Name: "parked_events", Find: findParkedEvents, By: byReason, Ends: "settled",
+		GivenUpBy: []surrender{{"event.dismissed", itemOfSubject}, {"subscription.deleted", itemOfSubject}}, WaitsElsewhere: ownEventsAreParked},
+	{Name: reversals, Find: findReversals, By: byReason, Ends: "reversed",
+		GivenUpBy: []surrender{{"subscription.deleted", itemOfSubject}}},
 	{Name: "stuck_task", Find: findStuckTasks, By: byReason, Ends: "settled"},
-	{Name: "send", Find: findSends, By: byPartner | byReason, Ends: "settled"},
+	{Name: "send", Find: findSends, By: byPartner | byReason, Ends: "settled",
+		GivenUpBy: []surrender{{"outbound.cancel", itemOfSend}, {"outbound.close", itemOfSend}}},
 	{Name: missing.RefusedSubmission, Find: findRefusedSubmissions, By: byPartner | byReason, Ends: "submitted", Dismissal: ForGood},
-	{Name: "paused_queue", Find: findPausedQueues, Stops: always, Ends: "working"},
+	{Name: "paused_queue", Find: findPausedQueues, Stops: always, Ends: "working",
+		GivenUpBy: []surrender{{"outbound.cancel", nil}}},
 
 	// The gateway itself.
-	{Name: pausedDelivery, Find: findPausedDelivery, By: byReason, Stops: always, Ends: "delivered"},
-	{Name: FeedStall, Find: findFeedStall, By: byReason, Stops: always, Ends: "delivered", Unannounced: true},
-	{Name: noWorkers, Find: findUnattendedWork, By: byReason, Stops: always, Ends: "worked_off", Unannounced: true},
-	{Name: "disk", Find: findFullDisks, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true},
+	{Name: pausedDelivery, Find: findPausedDelivery, By: byReason, Stops: always, Ends: "delivered",
+		GivenUpBy: droppingEvents(pausedDelivery), WaitsElsewhere: anyEventsWait},
+	{Name: FeedStall, Find: findFeedStall, By: byReason, Stops: always, Ends: "delivered", Unannounced: true,
+		GivenUpBy: droppingEvents(FeedStall), WaitsElsewhere: anyEventsWait},
+	{Name: noWorkers, Find: findUnattendedWork, By: byReason, Stops: always, Ends: "worked_off", Unannounced: true,
+		GivenUpBy: droppingEvents(unattendedEvents), WaitsElsewhere: unattendedEventsWait},
+	{Name: "disk", Find: findFullDisks, By: byReason, Stops: sometimes, Ends: "working", Dismissal: ForAWeek, Unannounced: true,
+		WaitsElsewhere: deliveriesWereRefused},
 	{Name: "backup", Find: findStoppedBackups, Ends: "backed_up", Dismissal: ForAWeek, Unannounced: true},
 	{Name: Archive, Find: findArchiveProblems, Ends: "working"},
 	{Name: "job_failed", Find: findSetAside, By: byReason, Ends: "retried", Action: api.ActionRetry},
-	{Name: lostMessages, Find: findLostMessages, Ends: "settled", Dismissal: ForGood},
+	{Name: lostMessages, Find: findLostMessages, Ends: "settled", Dismissal: ForGood,
+		GivenUpBy: []surrender{{"recovery.closed", nil}}},
 	{Name: changedIDs, Find: findChangedIDs, Ends: "dismissed", Dismissal: ForGood},
-	{Name: uncertainOriginals, Find: findUncertainOriginals, Ends: "settled"},
+	{Name: uncertainOriginals, Find: findUncertainOriginals, Ends: "settled",
+		GivenUpBy: []surrender{{"recovery.originals_skipped", itemOfUncertainOriginals}, {"subscription.deleted", itemOfUncertainOriginals}}},
 	{Name: "uncertain_version", Find: findUncertainVersions, By: byPartner, Ends: "dismissed", Dismissal: ForGood},
 
 	// Partners.
 	{Name: "go_live", Find: findGoLiveRequests, Ends: "decided"},
 	{Name: "certificate", Find: findCertificates, By: byPartner | byReason, Ends: "renewed", Dismissal: ForAWeek},
 	{Name: "silent_partner", Find: findSilentPartners, Ends: "heard", Dismissal: ForAWeek},
-	{Name: "gap", Find: findGaps, By: byPartner, Ends: "filled"},
+	{Name: "gap", Find: findGaps, By: byPartner, Ends: "filled",
+		GivenUpBy: []surrender{{"gap.dismissed", nil}}},
 }

@@ -151,7 +151,7 @@ func (s *Search) report(ctx context.Context, r *row, n notice) (change noticeCha
 	n.Risk = item.Risk
 	change.notice = n
 	change.data = problemevent.Data{ID: item.ID, Kind: item.Kind, Cause: item.Cause, Risk: item.Risk, Stops: item.Stops,
-		Count: item.Count, Since: item.Since, Page: item.Page, Words: wordsOf(item, r.lead)}
+		Count: item.Count, Since: item.Since, Page: item.Page, Words: strings.TrimSpace(wordsOf(item, r.lead) + " " + item.Remedy)}
 	if !r.lead.groupable() || item.Count == 1 && r.lead.Alert != nil {
 		change.data.Page = r.lead.Page
 	}
@@ -226,9 +226,13 @@ func (s *Search) reportEnd(ctx context.Context, n notice, open rowSet) (change n
 	}
 	data.Page = ""
 	reported := time.Unix(n.Event.Time().UnixTime())
-	if waits, err := s.waitsElsewhere(ctx, n, reported, open); err != nil {
-		return change, false, err
-	} else if waits { // its risk falls without an event, so that its return is reported
+	kind, waits := s.queue.kindNamed(n.Kind), false
+	if kind.WaitsElsewhere != nil {
+		if waits, err = kind.WaitsElsewhere(ctx, s, endedStop{n, reported, open}); err != nil {
+			return change, false, err
+		}
+	}
+	if waits { // its risk falls without an event, so that its return is reported
 		due = n.Risk != "low"
 		n.Risk = "low"
 		n.Openings++
@@ -238,7 +242,7 @@ func (s *Search) reportEnd(ctx context.Context, n notice, open rowSet) (change n
 		return change, false, err
 	}
 	n.Dismissed = data.Dismissed
-	unresolvable := s.queue.kindNamed(n.Kind).Ends == "dismissed" || n.Kind == unknownSenders && s.senderIsForgotten(n)
+	unresolvable := kind.Ends == "dismissed" || n.Kind == unknownSenders && s.senderIsForgotten(n)
 	n.Expired = n.Expired || unresolvable && !n.Dismissed
 	data.End = n.end(s.Now)
 	data.PeakCount = n.PeakCount

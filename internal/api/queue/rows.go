@@ -44,6 +44,7 @@ func (rows rowSet) add(item Item) {
 		r.lead = item
 	}
 	r.items++
+	r.ends = cmp.Or(r.ends, item.ends)
 	r.Count += item.Count
 	r.documents += item.documents
 	r.Refused = append(r.Refused, item.Refused...)
@@ -96,6 +97,7 @@ func (r *row) item() Item {
 	item.Assignee = sole(r.owners)
 	item.Page = problemPage(item.ID)
 	item.Summary = lead.Summary
+	item.Remedy = lead.Remedy
 	if lead.summarise != nil {
 		item.Summary = lead.summarise(r.documents)
 	} else if item.Count > 1 {
@@ -105,7 +107,8 @@ func (r *row) item() Item {
 		item.Supplier = locale.Count("queue.partners", len(r.partners))
 	}
 	item.Problem = &api.QueueProblem{Count: item.Count, Partners: len(r.partners), First: item.Since, Last: item.Last.UTC(),
-		Action: lead.Action(), Page: lead.list, Ends: locale.Say("queue.ends." + lead.kind.Ends), Suggested: string(lead.suggested)}
+		Action: lead.Action(), Page: lead.list, Suggested: string(lead.suggested),
+		Ends: locale.Say("queue.ends." + cmp.Or(r.ends, lead.kind.Ends))}
 	if r.Refused != nil { // the lead may have left no journal row
 		item.Problem.Action = api.ActionReevaluate
 		nameUnstored(&item, r.Refused)

@@ -116,6 +116,7 @@ func (s *Search) offerVerification(ctx context.Context, items []Item) error {
 			item.action = api.ActionReevaluate
 			item.Reason = "unverified_receipt"
 			item.Summary = locale.Say("queue.send.unverified_receipt")
+			item.Remedy = locale.Say("queue.send.unverified_receipt.remedy")
 			item.words = item.Summary
 		}
 	}

@@ -1,6 +1,7 @@
 # The rows of the work queue about documents that were acknowledged, but have not taken effect.
-queue.testing_stage.one: 1 document without the test indicator arrived during the testing stage, so it was acknowledged but not passed on. If it is real, ask the partner to resend it under a new message ID after going live.
-queue.testing_stage.other: "{0} documents without the test indicator arrived during the testing stage, so they were acknowledged but not passed on. If they are real, ask the partner to resend them under new message IDs after going live."
+queue.testing_stage.one: "1 document without the test indicator arrived during the testing stage, and was not passed on."
+queue.testing_stage.other: "{0} documents without the test indicator arrived during the testing stage, and were not passed on."
+queue.testing_stage.remedy: Ask the partner to resend any real document under a new message ID after going live.
 queue.row.unread_file.one: A file beside a document was not read, and could be a further document.
 queue.row.unread_file.other: "{0} files beside documents were not read, and could be further documents."
 queue.ends.resent_live: When documents with the same numbers have arrived as production data. If they were tests, dismiss it.
@@ -10,9 +11,9 @@ remedy.unread-file: Download the delivery and open the file. If it is a business
 partners.cause.sent-in-testing: The file or message dates from the partner's testing stage, so it is probably a test.
 remedy.sent-in-testing: If it is a test, dismiss the row. If it is real, have it sent again, or put a new copy of the file in the drop folder.
 go_live.unmarked.received: received
-queue.row.skipped_documents.one: 1 document arrived before the subscription {1} was added, and has not been sent to it.
-queue.row.skipped_documents.other: "{0} documents arrived before the subscription {1} was added, and have not been sent to it."
-queue.row.skipped_at_least.other: At least {0} documents arrived before the subscription {1} was added, and have not been sent to it.
+queue.row.skipped_documents.one: "1 earlier document has not been sent to the new subscription {1}."
+queue.row.skipped_documents.other: "{0} earlier documents have not been sent to the new subscription {1}."
+queue.row.skipped_at_least.other: At least {0} earlier documents have not been sent to the new subscription {1}.
 queue.ends.backfilled: When you send the earlier documents. If the destination has them or does not need them, dismiss it.
 purge.reason.missing_document: The work queue counts a missing document
 queue.row.refused_in_folder.one: A file in an outbound folder was refused, and has not been sent.

@@ -4,12 +4,13 @@ queue.dead_letter.other: "{0} messages of interchange {1} could not be processed
 queue.task.given_up: Delivery to {0} has failed and is no longer retried.
 queue.task.repeated: Delivery to {0} has been started again, and has not succeeded yet.
 queue.task.unknown: Delivery to {0} has an unknown result.
-queue.unchecked_duplicates.one: An interchange was acknowledged as a retry because its reference was imported, but it may be new. Re-evaluate it to post it.
-queue.unchecked_duplicates.other: "{0} interchanges were acknowledged as retries because their references were imported, but they may be new. Re-evaluate them to post them."
+queue.unchecked_duplicates.one: "An interchange that was acknowledged as a retry may be new."
+queue.unchecked_duplicates.other: "{0} interchanges that were acknowledged as retries may be new."
+queue.unchecked_duplicates.remedy: Only an imported reference showed the retry. Re-evaluate such an interchange to post it.
 queue.parked.one: 1 event has not reached {1}, which rejected it.
 queue.parked.other: "{0} events have not reached {1}, which rejected them."
 queue.parked_document.one: This document has not reached {1}, which rejected it.
-queue.parked_document.other: This document has not reached {1}, which rejected it. {0} events are waiting to be resent.
+queue.parked_document.other: "This document and later events have not reached {1}, which rejected it ({0} events)."
 queue.with_detail: "{0} Cause: {1}"
 queue.long_transaction: New invoices and events are waiting until an open database transaction ends.
 queue.withheld.other: "The events of {0} documents are waiting until an open database transaction ends."
@@ -18,20 +19,25 @@ queue.paused_subscription.other: "{0} events are waiting for {1}, which was paus
 queue.an_operator: an operator
 queue.paused_delivery.one: "1 event or message is waiting, because outbound delivery was paused by {1}."
 queue.paused_delivery.other: "{0} events and messages are waiting, because outbound delivery was paused by {1}."
-queue.paused_by_gateway.one: "The gateway has paused outbound delivery after a restore or move. 1 event or message is waiting. A restore also forgets refused requests, so ask all partners to resend everything since the backup."
-queue.paused_by_gateway.other: "The gateway has paused outbound delivery after a restore or move. {0} events and messages are waiting. A restore also forgets refused requests, so ask all partners to resend everything since the backup."
+queue.paused_by_gateway.one: "1 event or message is waiting after a restore or move."
+queue.paused_by_gateway.other: "{0} events and messages are waiting after a restore or move."
+queue.paused_by_gateway.remedy: The gateway has paused outbound delivery. A restore also forgets refused requests, so ask all partners to resend everything since the backup.
 queue.catching_up.one: "1 delayed event has not been delivered yet."
 queue.catching_up.other: "{0} delayed events have not been delivered yet."
 queue.source_catching_up: The source has not yet read everything that was waiting.
-queue.no_workers.one: "1 deferred interchange is waiting, because no gateway processes it. Start one with --workers set to 1 or more."
-queue.no_workers.other: "{0} deferred interchanges are waiting, because no gateway processes them. Start one with --workers set to 1 or more."
-queue.no_event_workers.one: "1 event is waiting, because no gateway sends it. Start one with --event-workers set to 1 or more."
-queue.no_event_workers.other: "{0} events are waiting, because no gateway sends them. Start one with --event-workers set to 1 or more."
+queue.no_workers.one: "1 deferred interchange is waiting, because no gateway processes it."
+queue.no_workers.other: "{0} deferred interchanges are waiting, because no gateway processes them."
+queue.no_workers.remedy: Start a gateway with --workers set to 1 or more.
+queue.no_event_workers.one: "1 event is waiting, because no gateway sends it."
+queue.no_event_workers.other: "{0} events are waiting, because no gateway sends them."
+queue.no_event_workers.remedy: Start a gateway with --event-workers set to 1 or more.
 queue.jobs_catching_up.one: "1 delayed interchange has not been processed yet."
 queue.jobs_catching_up.other: "{0} delayed interchanges have not been processed yet."
 queue.backup.subject: Backups
-queue.backup.stopped: "No scheduled backup of the database has finished since {0} UTC. Check the timer and the backup's log."
-queue.backup.unknown: The record of scheduled backups cannot be read. The next such backup replaces it.
+queue.backup.stopped: "No scheduled backup of the database has finished since {0} UTC."
+queue.backup.stopped.remedy: Check the timer and the backup's log.
+queue.backup.unknown: "The record of scheduled backups cannot be read."
+queue.backup.unknown.remedy: The next scheduled backup replaces the record.
 queue.disk.low: "Deliveries are refused, because disk space is low on {0}."
 queue.disk.unwritable: "The data directory is full or unwritable, so losses in a restore may go undetected. {0}"
 queue.archive.failing: Originals cannot be archived.
@@ -52,7 +58,8 @@ queue.send.overdue: Sent, but the partner's confirmation is overdue.
 queue.send.failed: Sending has failed and is no longer retried.
 queue.send.rejected: Rejected by the partner.
 queue.send.unknown: It is unknown whether the message arrived.
-queue.send.unverified_receipt: It is unknown whether the message arrived, because the signature of its receipt cannot be verified. If the partner has a new certificate, add it and re-evaluate.
+queue.send.unverified_receipt: "The signature of the receipt cannot be verified."
+queue.send.unverified_receipt.remedy: It is unknown whether the message arrived. If the partner has a new certificate, add it and re-evaluate.
 queue.send.set_aside: Keeps failing while other messages to the partner succeed.
 queue.send.paused.one: "Sending is paused after repeated failures; {0} message is waiting."
 queue.send.paused.other: "Sending is paused after repeated failures; {0} messages are waiting."
@@ -63,8 +70,9 @@ queue.payment_checks: Payment checks of organisation {0} are to be switched {1}.
 queue.go_live: The partner is to leave the testing stage.
 queue.certificate.expires: Certificate {0} expires on {1}.
 queue.certificate.expired: Certificate {0} expired on {1}.
-queue.test_flagged.one: 1 document is marked as a test, so it was acknowledged but not passed on. If it is real, ask the partner to resend it as production data.
-queue.test_flagged.other: "{0} documents are marked as tests, so they were acknowledged but not passed on. If they are real, ask the partner to resend them as production data."
+queue.test_flagged.one: "1 document that is marked as a test was not passed on."
+queue.test_flagged.other: "{0} documents that are marked as tests were not passed on."
+queue.test_flagged.remedy: The partner has an acknowledgement. Ask it to resend any real document as production data.
 queue.silent: An expected delivery is overdue.
 queue.gap.one: 1 control reference is missing between {1} and {2}.
 queue.gap.other: "{0} control references are missing between {1} and {2}."
@@ -106,8 +114,8 @@ queue.partner_resumed: Partner {0} had been paused by {1}, and has been resumed.
 queue.unknown_user: an unknown user
 queue.row.unknown_sender.other: "{0} sender IDs match no active partner."
 queue.row.dead_letter.other: "{0} interchanges have messages that could not be processed."
-queue.row.left_folder.one: "1 file has been removed from the drop folder {1}, which belongs to no partner, and has not been received."
-queue.row.left_folder.other: "{0} files from the drop folder {1}, which belongs to no partner, have not been received. Some or all of them have been removed from it."
+queue.row.left_folder.one: "1 file has left the unknown drop folder {1} without being received."
+queue.row.left_folder.other: "{0} files from the unknown drop folder {1} have not been received, and some have left it."
 queue.row.stray_folder.one: "1 file is waiting in the drop folder {1}, which belongs to no partner."
 queue.row.stray_folder.other: "{0} files are waiting in the drop folder {1}, which belongs to no partner."
 queue.row.source.other: "{0} messages or files are waiting. {1}"
@@ -127,8 +135,12 @@ queue.members.other: "{0} items"
 queue.partners.one: 1 partner
 queue.partners.other: "{0} partners"
 queue.ends: Leaves the queue
+queue.first: First
+queue.last: Last
+queue.next_step: Next step
 queue.ends.decided: When it is decided.
 queue.ends.arrived: When the content has been accepted, under the same reference or the same document numbers. If it has arrived in another form or is not needed, dismiss it.
+queue.ends.unrecognisable: When a re-evaluation accepts it, or you dismiss it. The gateway cannot match a corrected file with this one, so dismiss the row once the correction has arrived.
 queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP or AS2 with the same bytes. If they have arrived in another form, dismiss it.
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
