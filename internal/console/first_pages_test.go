@@ -44,7 +44,7 @@ func TestOverviewBeginsWithTheFiveWorstRowsAndIsNotGreenWhileTrafficIsBlocked(t 
 	}
 	r.postJSON("operator", "/queue/assign", map[string]any{"item_ids": []string{"none"}, "person": ""}, nil)
 	page := r.open("/")
-	r.before(page, `data-risk="critical"`, "Bolt", say("cause.title.constant_transport_id"), say("overview.prevented"))
+	r.before(page, `data-risk="critical"`, say("cause.title.constant_transport_id"), "Bolt", say("overview.prevented"))
 	r.shows(page, sayCount("overview.blocked", 1), "!"+say("overview.healthy"), "!SMALL")
 	if n := strings.Count(page.Body, `data-risk="critical"`); n != 4 {
 		t.Errorf("the overview has %d critical rows, want 4", n)
