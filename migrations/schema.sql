@@ -1136,6 +1136,13 @@ CREATE TABLE public.expiry_told (
     told_at timestamp with time zone DEFAULT now() NOT NULL
 );
 
+CREATE TABLE public.form_submission (
+    browser bytea NOT NULL,
+    form bytea NOT NULL,
+    submitted_at timestamp with time zone DEFAULT now() NOT NULL,
+    response bytea
+);
+
 CREATE TABLE public.functional_acknowledgement (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     event_id uuid NOT NULL,
@@ -2507,6 +2514,9 @@ ALTER TABLE ONLY public.evidence_held
 
 ALTER TABLE ONLY public.expiry_told
     ADD CONSTRAINT expiry_told_pkey PRIMARY KEY (partner_id, fingerprint, days);
+
+ALTER TABLE ONLY public.form_submission
+    ADD CONSTRAINT form_submission_pkey PRIMARY KEY (browser);
 
 ALTER TABLE ONLY public.functional_acknowledgement
     ADD CONSTRAINT functional_acknowledgement_pkey PRIMARY KEY (partner_id, event_id);

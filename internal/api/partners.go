@@ -11,9 +11,10 @@ import (
 // ConfigurationChanges lists the changes that applying a configuration made or would make.
 type ConfigurationChanges struct {
 	Changes partners.Changes `json:"changes"`
-	// One sentence for each added identifier that is probably mistyped, and for each safeguard that is switched off.
-	// Warnings do not prevent the change.
+	// One sentence for each added identifier that is probably mistyped, for each safeguard that is switched off, and for
+	// each request to go live that has lapsed. Warnings do not prevent the change.
 	Warnings []string `json:"warnings,omitempty"`
+	Lapses   []string `json:"-"` // those of Warnings that are about requests
 	partners.Left
 }
 

@@ -44,6 +44,9 @@ func ask[T any](v *visit, method, target string, body any, headers ...string) (v
 	if v.answered = answer.Header(); answer.Value == nil {
 		answer.Value = answer.Bytes()
 	}
+	if told, changes := answer.Value.(api.ConfigurationChanges); changes {
+		v.lapses = append(v.lapses, told.Lapses...)
+	}
 	value, ok := answer.Value.(T)
 	if !ok {
 		return value, fmt.Errorf("%s %s replies with %T, not %T", method, target, answer.Value, value)

@@ -48,13 +48,10 @@ type console struct {
 	guesses guesses
 	counts  queueCounts
 	streams sync.Map // how many live pages each person has open
-
-	submissions *submissions
 }
 
 func newConsole(a *apiserver.Server) *console {
-	c := &console{api: a, pages: chi.NewRouter(), opens: map[string]bool{}, guesses: newGuesses(),
-		submissions: &submissions{latest: map[string]*submission{}}}
+	c := &console{api: a, pages: chi.NewRouter(), opens: map[string]bool{}, guesses: newGuesses()}
 	for _, p := range Pages {
 		c.pages.Handle(p.Path, http.NotFoundHandler())
 		c.opens[p.Path] = c.opens[p.Path] || p.Method == http.MethodGet
@@ -92,6 +89,7 @@ type visit struct {
 	answered http.Header         // of the route that was asked last
 	part     *string             // of a live page: takes what it shows
 	unusual  map[string][]string // by form field: the typed identifiers that need confirmation
+	lapses   []string            // the requests that the form's changes have ended, as sentences
 	releases []func()            // return the memory of the documents that were read
 
 	automation automationView // kept between the updates of the overview
@@ -116,7 +114,10 @@ func (c *console) serve(p *Page, w http.ResponseWriter, r *http.Request) {
 	v := &visit{console: c, page: p, w: w, r: r}
 	v.partner = v.param("partner")
 	defer v.releaseMemory()
-	switch err := v.admit(); {
+	err := v.admit()
+	lacksAccess := errors.Is(err, accounts.ErrNotAuthenticated) || err != nil && apiserver.AsProblem(err).Needs != ""
+	switch {
+	case lacksAccess && v.repeatsEndOfAccess():
 	case errors.Is(err, accounts.ErrNotAuthenticated):
 		v.showError(v.toSignIn())
 	case err != nil:
@@ -124,7 +125,7 @@ func (c *console) serve(p *Page, w http.ResponseWriter, r *http.Request) {
 	case v.isStream():
 		v.stream()
 	case v.isMarkedForm():
-		v.respondOnce(v.respond)
+		v.showError(v.respondOnce(v.respond))
 	default:
 		v.respond()
 	}
@@ -213,6 +214,7 @@ func (v *visit) explain(err error) *api.Problem {
 	if _, why, unfit := strings.Cut(p.Detail, accounts.ErrUnfit.Error()+": "); unfit {
 		p.Detail = why
 	}
+	p.Detail = actionPrefix.ReplaceAllString(p.Detail, "$1")
 	switch {
 	case p.Status >= 500 && p.Type == "busy":
 		p.Detail = say("error.busy")

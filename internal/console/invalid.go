@@ -1,7 +1,9 @@
 package console
 
 import (
+	"html"
 	"html/template"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -49,4 +51,35 @@ func (v *visit) sortFaults(fields []string) {
 // blank gives those of the fields that were left empty.
 func (v *visit) blank(fields ...string) []string {
 	return slices.DeleteFunc(fields, func(name string) bool { return v.field(name) != "" })
+}
+
+var (
+	// actionPrefix matches the audit action with which package accounts wraps an error, such as "user.role: ".
+	actionPrefix = regexp.MustCompile(`(^|: )(?:user|token)\.[a-z_]+: `)
+	// labelledField matches a field that a template has labelled, with the label and the name.
+	labelledField = regexp.MustCompile(`<label[^>]*>\s*(?:<span[^>]*>)?([^<]*[^<\s])\s*(?:</span>)?<(?:input|select|textarea)[^>]* name="([^"]+)"`)
+	// apiName matches the ways in which the API names a field: quoted, at the start of a violation of the schema, or as a
+	// word that no sentence would contain.
+	apiName = regexp.MustCompile(`(?:parameter )?"([a-z_]+)"|the body does not match the schema: ([a-z_]+)|\b([a-z]+(?:_[a-z0-9]+)+)\b`)
+)
+
+// nameFieldsByLabel replaces the API's names of fields in a refusal with their labels on the page. It reports whether it
+// has changed anything.
+func nameFieldsByLabel(p *api.Problem, page string) bool {
+	labels := map[string]string{}
+	for _, m := range labelledField.FindAllStringSubmatch(page, -1) {
+		labels[m[2]] = html.UnescapeString(m[1])
+	}
+	before := p.Detail
+	p.Detail = apiName.ReplaceAllStringFunc(before, func(found string) string {
+		name := strings.Join(apiName.FindStringSubmatch(found)[1:], "")
+		switch {
+		case labels[name] != "":
+			return "“" + labels[name] + "”"
+		case found == name || found[0] == '"': // it may be a value
+			return found
+		}
+		return "“" + capitalised(strings.ReplaceAll(name, "_", " ")) + "”"
+	})
+	return p.Detail != before
 }

@@ -71,3 +71,29 @@ func TestFormsMarkWhatIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalsNameFieldsAsThePageDoes(t *testing.T) {
+	t.Parallel()
+	d := deskAt(newRig(t))
+	apiWords := regexp.MustCompile(`parameter|schema|[a-z]_[a-z]|user\.[a-z]`)
+	for _, c := range []struct{ path, form, label string }{
+		{"/invoices?issue_from=2026-11-02&issue_to=2026-11-01", "", "documents.issue_to"},
+		{"/invoices?due_from=2026-11-02&due_to=2026-11-01", "", "invoices.due_from"},
+		{"/documents?issue_to=soon", "", "documents.issue_to"},
+		{"/documents?class=letter", "", "messages.type"},
+		{"/reports/prevented?from=2026-11-02&to=2026-11-01", "", "prevented.to"},
+		{"/users", "person=dora&role=king", ""},
+		{"/users/p.%20admin", "act=rights&role=viewer", ""},
+		{"/users/p.%20admin", "act=disable", ""},
+	} {
+		method := http.MethodPost
+		if c.form == "" {
+			method = http.MethodGet
+		}
+		refusal := captured(`(?s)id="refusal".*?sentence">(.*?)</p>`, d.browse(d.session, method, c.path, formOf(t, c.form)).Body)
+		problem, _, _ := strings.Cut(refusal, "must be one of") // the values of a list cannot be mistyped in a form
+		if refusal == "" || apiWords.MatchString(problem) || c.label != "" && !strings.Contains(refusal, "“"+say(c.label)+"”") {
+			t.Errorf("%s %s: %s", c.path, c.form, refusal)
+		}
+	}
+}

@@ -5,133 +5,170 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"regexp"
 	"slices"
-	"sync"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/platform/submission"
 )
 
 // A double click, or a reload of the result, submits a form twice. Each rendered page therefore marks its forms with a random
-// ID, and a submission that equals the session's previous one gets that one's response instead of being carried out.
+// ID, and a submission that equals the browser's previous one gets that one's response instead of being carried out.
 
 const (
-	pageIDField = "page_id"
-
-	// A response can contain a one-time secret, so it stays in memory, and not for long.
-	keepResponseFor = 10 * time.Minute
+	pageIDField     = "page_id"
 	maxKeptResponse = 1 << 20 // bytes
 )
 
 // postForm matches only the templates' own tags, because html/template escapes < and > in all data.
 var postForm = regexp.MustCompile(`<form\b[^>]* method="post"[^>]*>`)
 
-// markForms adds a new page ID to each form of a page that is submitted with POST.
+// markForms adds a new page ID, which ends with the time, to each form of a page that is submitted with POST.
 func markForms(page []byte) []byte {
-	return postForm.ReplaceAll(page, fmt.Appendf(nil, `$0<input type="hidden" name="%s" value="%s">`, pageIDField, rand.Text()))
+	return postForm.ReplaceAll(page, fmt.Appendf(nil, `$0<input type="hidden" name="%s" value="%s_%d">`,
+		pageIDField, rand.Text(), time.Now().UnixMicro()))
 }
 
-// submissions holds the latest submission of each session that this process has served.
-type submissions struct {
-	sync.Mutex
-	latest map[string]*submission
+// pageOpened returns when the page of the submitted form was rendered.
+func (v *visit) pageOpened() (t time.Time, known bool) {
+	_, text, _ := strings.Cut(v.r.PostForm.Get(pageIDField), "_")
+	micros, err := strconv.ParseUint(text, 10, 56)
+	return time.UnixMicro(int64(micros)), err == nil
 }
 
-// submission passes the response to a form on to the browser, and keeps a copy.
-type submission struct {
+// keptResponse is the response to a form, as a repeat gets it.
+type keptResponse struct {
+	Status int
+	Header http.Header
+	Body   []byte
+}
+
+// responseCopier passes a response on to the browser, and keeps a copy.
+type responseCopier struct {
 	http.ResponseWriter
-	digest [32]byte
-	done   chan struct{}
-
 	status   int
-	header   http.Header
 	body     bytes.Buffer
 	tooLarge bool
 }
 
 // WriteHeader implements http.ResponseWriter.
-func (s *submission) WriteHeader(status int) {
-	s.status = status
-	s.ResponseWriter.WriteHeader(status)
+func (c *responseCopier) WriteHeader(status int) {
+	c.status = status
+	c.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements http.ResponseWriter.
-func (s *submission) Write(p []byte) (int, error) {
-	s.tooLarge = s.tooLarge || s.body.Len()+len(p) > maxKeptResponse
-	if !s.tooLarge {
-		s.body.Write(p)
+func (c *responseCopier) Write(p []byte) (int, error) {
+	c.tooLarge = c.tooLarge || c.body.Len()+len(p) > maxKeptResponse
+	if !c.tooLarge {
+		c.body.Write(p)
 	}
-	return s.ResponseWriter.Write(p)
+	return c.ResponseWriter.Write(p)
 }
 
 // Unwrap serves http.ResponseController.
-func (s *submission) Unwrap() http.ResponseWriter { return s.ResponseWriter }
+func (c *responseCopier) Unwrap() http.ResponseWriter { return c.ResponseWriter }
 
-// repeatable reports whether the response also answers a repeat. A refused form may succeed later, so it is carried out again.
-func (s *submission) repeatable() bool {
-	return s.header != nil && s.status < http.StatusBadRequest && !s.tooLarge && s.header.Get("Content-Disposition") == ""
-}
-
-// begin registers s, and returns nil. If the session's latest submission is equal, it returns that one instead.
-func (all *submissions) begin(session string, s *submission) *submission {
-	all.Lock()
-	defer all.Unlock()
-	if earlier := all.latest[session]; earlier != nil && earlier.digest == s.digest {
-		return earlier
+// kept returns the encoded response, or nil if it does not answer a repeat. A refused form may succeed later, so it is
+// carried out again.
+func (c *responseCopier) kept() []byte {
+	if c.status >= http.StatusBadRequest || c.tooLarge || c.Header().Get("Content-Disposition") != "" {
+		return nil
 	}
-	all.latest[session] = s
-	return nil
+	encoded, _ := json.Marshal(keptResponse{c.status, c.Header(), c.body.Bytes()}) // these types always encode
+	return encoded
 }
 
-func (all *submissions) forget(session string, s *submission) {
-	all.Lock()
-	defer all.Unlock()
-	if all.latest[session] == s {
-		delete(all.latest, session)
-	}
-}
-
-// isMarkedForm reports whether a signed-in user has submitted a form with a page ID.
+// isMarkedForm reports whether the request is a form with a page ID.
 func (v *visit) isMarkedForm() bool {
-	return v.page.Role != "" && v.r.Method == http.MethodPost && v.r.PostForm.Has(pageIDField)
+	return v.r.Method == http.MethodPost && v.r.PostForm.Has(pageIDField)
 }
 
-// respondOnce calls respond, unless the form repeats the session's previous submission.
-func (v *visit) respondOnce(respond func()) {
-	session, w := v.cookie(sessionCookie), v.w
-	s := &submission{ResponseWriter: w, digest: v.formDigest(), done: make(chan struct{}), status: http.StatusOK}
-	for earlier := v.submissions.begin(session, s); earlier != nil; earlier = v.submissions.begin(session, s) {
-		select {
-		case <-earlier.done:
-		case <-v.ctx().Done():
-			return
-		}
-		if earlier.repeatable() {
-			maps.Copy(w.Header(), earlier.header.Clone())
-			w.WriteHeader(earlier.status)
-			_, _ = w.Write(earlier.body.Bytes()) // the browser has gone
-			return
-		}
+// floodsLookups counts a lookup for a visitor who is not signed in, and reports whether their address has made too many.
+func (v *visit) floodsLookups() bool {
+	defer v.w.Header().Del("Retry-After") // the request continues without the lookup
+	return v.guesses.marks.OnLimit(v.w, v.r, v.network())
+}
+
+func (v *visit) submission() (*submission.Submission, error) {
+	browser := v.cookie(sessionCookie)
+	if v.page.Role == "" {
+		browser = v.r.PostForm.Get(pageIDField)
 	}
-	defer func() {
-		s.ResponseWriter = nil
-		if s.repeatable() {
-			all := v.submissions
-			time.AfterFunc(keepResponseFor, func() { all.forget(session, s) })
-		} else {
-			v.submissions.forget(session, s)
-		}
-		close(s.done)
-	}()
+	return submission.New(v.api.Accounts.Pool, browser, v.formDigest())
+}
+
+// respondOnce calls respond, unless the form repeats the browser's previous submission.
+func (v *visit) respondOnce(respond func()) error {
+	if v.page.Role == "" && v.floodsLookups() {
+		respond()
+		return nil
+	}
+	s, err := v.submission()
+	if err != nil {
+		return err
+	}
 	// The browser abandons the first request at the second click, which must not interrupt the action.
 	ctx, cancel := context.WithCancel(context.WithoutCancel(v.ctx()))
 	defer cancel()
 	v.r = v.r.WithContext(ctx)
-	v.w = s
+	response, err := s.Begin(ctx)
+	switch {
+	case errors.Is(err, submission.ErrUnfinished):
+		return objection(http.StatusConflict, "form.unfinished")
+	case err != nil: // a database whose disk is full must not keep its operators from looking into it
+		v.api.Log.WarnContext(ctx, "a repeat of a form will not be recognised", "err", err)
+		respond()
+		return nil
+	case response != nil:
+		_, err := v.replay(response, false)
+		return err
+	}
+	defer func() {
+		if err := s.End(ctx, response); err != nil {
+			v.api.Log.WarnContext(ctx, "a repeat of a form will not get its response", "err", err)
+		}
+	}()
+	copier := &responseCopier{ResponseWriter: v.w, status: http.StatusOK}
+	v.w = copier
 	respond()
-	s.header = w.Header().Clone()
+	response = copier.kept()
+	return nil
+}
+
+// repeatsEndOfAccess answers the repeat of a form that has itself ended the session or lowered the user's role, such as a
+// change of password. It reports whether the request was one.
+func (v *visit) repeatsEndOfAccess() bool {
+	if v.r.Method != http.MethodPost || v.cookie(sessionCookie) == "" || v.floodsLookups() || v.readForm(apiserver.MaxBody) != nil {
+		return false
+	}
+	s, err := v.submission()
+	if err != nil {
+		return false
+	}
+	response, _ := s.Await(v.ctx()) // without a response, the request is refused as usual
+	replayed, _ := v.replay(response, true)
+	return replayed
+}
+
+// replay sends a kept response. With onlyRedirect, it sends none that has content.
+func (v *visit) replay(encoded []byte, onlyRedirect bool) (bool, error) {
+	var r keptResponse
+	if err := json.Unmarshal(encoded, &r); err != nil || onlyRedirect && r.Status != http.StatusSeeOther {
+		return false, err
+	}
+	maps.Copy(v.w.Header(), r.Header)
+	v.w.WriteHeader(r.Status)
+	_, _ = v.w.Write(r.Body) // the browser has gone
+	return true, nil
 }
 
 // formDigest identifies the address, fields and files of a submission.

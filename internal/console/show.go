@@ -60,8 +60,15 @@ func (v *visit) show(name string, data any) error {
 		s.Notice, s.Caution = parts[0], strings.TrimSpace(strings.Join(parts[1:], " "))
 		v.setCookie(noticeCookie, "")
 	}
+	s.Caution = strings.TrimSpace(s.Caution + " " + v.overtaking(v.problem != nil))
 	if err := t.Execute(&b, s); err != nil {
 		return err
+	}
+	if v.problem != nil && nameFieldsByLabel(v.problem, b.String()) {
+		b.Reset()
+		if err := t.Execute(&b, s); err != nil {
+			return err
+		}
 	}
 	v.releaseMemory() // a slow browser must not hold it
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -80,7 +87,16 @@ const maxNotice = 2000
 const caution = "\x00"
 
 // done ends a form: the browser goes to a page of ours, which tells notice once, if any.
+// A notice that begins with a caution says that the form has had no effect.
 func (v *visit) done(to, notice string) error {
+	if other := v.overtaking(strings.HasPrefix(notice, caution)); other != "" {
+		notice += caution + other
+	}
+	for _, lapse := range v.lapses {
+		if !strings.Contains(notice, lapse) {
+			notice += caution + lapse
+		}
+	}
 	if notice != "" {
 		v.setCookie(noticeCookie, base64.RawURLEncoding.EncodeToString([]byte(notice[:min(len(notice), maxNotice)])))
 	}

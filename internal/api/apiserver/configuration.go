@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -136,12 +138,19 @@ func (c *call) asOfRevision(export []byte) ([]byte, error) {
 	return partners.Write([]partners.Spec{{Partner: then}})
 }
 
-func (c *call) replyChanges(changes partners.Changes, left partners.Left) error {
+// replyChanges describes changes. awaited holds the requests to go live from before they were applied.
+func (c *call) replyChanges(changes partners.Changes, left partners.Left, awaited map[string]partners.GoLiveRequest) error {
 	if changes == nil {
 		changes = partners.Changes{}
 	}
-	warnings := append(changes.Warnings(), c.weakenedSafeguards(changes)...)
-	return c.reply(http.StatusOK, api.ConfigurationChanges{Changes: changes, Warnings: warnings, Left: left})
+	var lapses []string
+	for _, change := range changes {
+		if request, ok := awaited[change.ID]; ok && change.Kind == "Partner" {
+			lapses = append(lapses, locale.Say("go_live.lapsed", change.ID, request.By.Name))
+		}
+	}
+	warnings := slices.Concat(changes.Warnings(), c.weakenedSafeguards(changes), lapses)
+	return c.reply(http.StatusOK, api.ConfigurationChanges{Changes: changes, Warnings: warnings, Lapses: lapses, Left: left})
 }
 
 func (c *call) diffConfiguration() error {
@@ -162,7 +171,7 @@ func (c *call) diffConfiguration() error {
 		return err
 	}
 	c.w.Header().Set("ETag", ETag(number))
-	return c.replyChanges(changes, partners.Left{})
+	return c.replyChanges(changes, partners.Left{}, nil)
 }
 
 func (c *call) listPartnerRevisions() error {
@@ -255,11 +264,15 @@ func (c *call) restorePartner() error {
 	if err != nil {
 		return err
 	}
+	awaited, err := c.api.Partners.GoLiveRequests(c.ctx())
+	if err != nil {
+		return err
+	}
 	changes, left, err := c.api.RestorePartner(c.ctx(), c.who, id, number, c.text["credentials"] == "true", on)
 	if err != nil {
 		return toldMoved(err)
 	}
-	return c.replyChanges(changes, left)
+	return c.replyChanges(changes, left, awaited)
 }
 
 // patchPartner takes a merge patch that was made on the revision in If-Match.
@@ -283,6 +296,10 @@ func (c *call) patchPartner() error {
 	if err := c.leavesFiles(id, patch); err != nil {
 		return err
 	}
+	awaited, err := c.api.Partners.GoLiveRequests(c.ctx())
+	if err != nil {
+		return err
+	}
 	changes, err := c.api.PatchPartner(c.ctx(), c.who, id, int32(min(revision, math.MaxInt32)), patch)
 	if errors.Is(err, partners.ErrMoved) {
 		return &api.Problem{Status: http.StatusPreconditionFailed, Type: "changed-meanwhile",
@@ -291,7 +308,7 @@ func (c *call) patchPartner() error {
 	if err != nil {
 		return err
 	}
-	return c.replyChanges(changes, partners.Left{})
+	return c.replyChanges(changes, partners.Left{}, awaited)
 }
 
 // ETag formats a revision or configuration version as an entity tag.

@@ -236,11 +236,15 @@ func (c *call) applyPartners() error {
 	if err != nil {
 		return err
 	}
+	awaited, err := c.api.Partners.GoLiveRequests(c.ctx())
+	if err != nil {
+		return err
+	}
 	changes, err := c.api.Apply(c.ctx(), c.who, text, on, cmp.Or(c.text["managed_by"], partners.ByFile))
 	if err != nil {
 		return toldMoved(err)
 	}
-	return c.replyChanges(changes, partners.Left{})
+	return c.replyChanges(changes, partners.Left{}, awaited)
 }
 
 // madeOn is the number of the whole configuration in If-Match, or nil.

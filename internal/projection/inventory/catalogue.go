@@ -184,6 +184,8 @@ var operations = slices.Concat(
 	ownedBy("internal/projection/inventory", exemptAs(perPartnerState, "retention_overdue")),
 	// Finished conversions of the rows of earlier releases.
 	ownedBy("internal/projection/conversion", exemptAs(gatewayState, "conversion")),
+	// The console's latest forms, which expire after ten minutes.
+	ownedBy("internal/platform/submission", nil, exemptAs(users, "form_submission")),
 	ownedBy("accounts", []Rule{
 		{Table: "audit_entry", Kind: AuditEntries, Period: setting("records"), Dated: "t.at", Delays: auditDelays,
 			Where: "not " + OutlastsLimit, Suspects: withLegalHold},
