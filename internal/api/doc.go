@@ -6,10 +6,13 @@
 // omitzero. The following tags add constraints; on a list or map, all but required and maxItems apply to the elements:
 //
 //	required:"false"    overrides the default; on an embedded struct, makes all its fields optional
-//	enum:"a,b"          allowed values, or one of the lists $classes, $failures and $roles
+//	enum:"a,b"          allowed values, or one of the lists $causes, $classes, $failures, $formats and $roles
 //	format:"date"       a JSON Schema format, or sha256 for a digest in lower-case hex
 //	type:"object"       a JSON type that replaces the schema of the Go type, or CloudEvent
 //	pattern, minLength, maxLength, minimum, maximum, maxItems, default    as in JSON Schema
+//
+// A type that occurs in a response is published as open: it allows further fields, and its enum lists further values.
+// Requests, and in tests also responses, are validated against the strict form (package apischema).
 //
 // Types from other packages get their descriptions and tags from internal/api/apiserver/testdata/schema_notes.txt.
 //

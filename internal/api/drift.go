@@ -86,7 +86,7 @@ type AlertItem struct {
 	// For a drift with payment_change, what the comparison found
 	PaymentWarning string `json:"payment_warning,omitempty" enum:"account,account_added,payee,account_removed,bank,holder,means,details,not_compared"`
 	// The cause of an undecided drift, if a partner setting removes it
-	Cause string `json:"cause,omitempty" enum:"reformatted,new_envelope,counter_reset,reused_reference"`
+	Cause string `json:"cause,omitempty" enum:"$causes"`
 
 	// Up to three numbers of the held documents, or of the documents posted under the key. Present only in the list of
 	// alerts

@@ -38,7 +38,7 @@ var PaymentFindings = []string{WarnAccount, "account_added", WarnPayee, WarnAcco
 // DriftCause summarises a partner's undecided drifts that have one cause.
 type DriftCause struct {
 	Partner  string    `json:"partner"`
-	Cause    string    `json:"cause" enum:"reformatted,new_envelope,counter_reset,reused_reference,constant_transport_id"`
+	Cause    string    `json:"cause" enum:"$causes"`
 	Change   string    `json:"change"` // The group of the latest of them in the work queue
 	Drifts   int       `json:"drifts"`
 	Payloads int       `json:"payloads"` // The number of held interchanges. A drift can have several
@@ -59,7 +59,7 @@ func (c DriftCause) Period() string {
 // NewResolution previews or applies the recommended action for a cause of drift.
 type NewResolution struct {
 	Partner string `json:"partner"`
-	Cause   string `json:"cause" enum:"reformatted,new_envelope,counter_reset,reused_reference,constant_transport_id"`
+	Cause   string `json:"cause" enum:"$causes"`
 	// Choose the setting and preview its effect on the oldest drifts, without changing anything
 	DryRun bool `json:"dry_run,omitempty"`
 	// The setting that the dry run returned. Without it, the drifts are re-evaluated under the current settings

@@ -113,8 +113,8 @@ type StoredAcknowledgement struct {
 	Status      int16  `json:"status,omitempty"`
 	ContentType string `json:"content_type,omitempty"`
 	Receipt     string `json:"receipt,omitempty"` // The receipt as sent
-	// The part of the receipt that applies to this interchange
-	Answer     json.RawMessage `json:"answer,omitempty" type:"object,array"`
+	// The part of the receipt that applies to this interchange: an object, or for a transport ID a list of them
+	Answer     json.RawMessage `json:"answer,omitempty"`
 	Functional string          `json:"functional,omitempty"`
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/testkit"
 )
 
@@ -32,6 +33,12 @@ var neverReturned = []string{
 	"comparison.envelope[].code", "comparison.messages[].changes[].code",
 }
 
+// lastClosedRelease is 0.9, the last release whose document allowed no new field or value in a response.
+const lastClosedRelease = "f0a05638ee89d079a3ff8b905dd9515e48b630df"
+
+// renamed lists the components that have another name now. The changelog has an upgrade step for each.
+var renamed = []string{"component GoLiveRequest"}
+
 func TestOpenAPIDocumentCoversEveryRelease(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../../" + openAPIFiles[0])
@@ -39,15 +46,60 @@ func TestOpenAPIDocumentCoversEveryRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	current := parseOpenAPI(t, text)
-	for _, release := range testkit.Releases {
+	for i, release := range testkit.Releases {
 		t.Run(release[:7], func(t *testing.T) {
-			for _, b := range openAPIBreaks(releasedOpenAPI(t, release), current) {
+			released := releasedOpenAPI(t, release)
+			breaks := openAPIBreaks(released, current, i > slices.Index(testkit.Releases, lastClosedRelease))
+			if i >= slices.Index(testkit.Releases, lastClosedRelease) {
+				breaks = append(breaks, removedComponents(released, current)...)
+			}
+			for _, b := range breaks {
 				place, _, _ := strings.Cut(b, ": ")
-				if !slices.ContainsFunc(neverReturned, func(end string) bool { return strings.HasSuffix(place, end) }) {
+				excused := func(end string) bool { return strings.HasSuffix(place, end) }
+				if !slices.ContainsFunc(slices.Concat(neverReturned, renamed), excused) {
 					t.Error(b)
 				}
 			}
 		})
+	}
+}
+
+func TestBreaksOfGeneratedClientsAreReported(t *testing.T) {
+	t.Parallel()
+	const released = `
+paths:
+  /a:
+    get:
+      responses: {"200": {content: {j: {schema: {$ref: "#/components/schemas/Answer"}}}}}
+components:
+  schemas:
+    Answer:
+      additionalProperties: true
+      properties:
+        growing: {type: string, x-extensible-enum: [a]}
+        fixed: {enum: [b]}
+        closed: {properties: {c: {}}}
+        count: {type: integer}
+`
+	for name, c := range map[string]struct {
+		from, to string
+		breaks   int
+	}{
+		"field of an open object":  {"count:", "more: {}\n        count:", 0},
+		"value of a growing list":  {"[a]", "[a, z]", 0},
+		"field of a closed object": {"{c: {}}", "{c: {}, d: {}}", 1},
+		"value of a fixed list":    {"[b]", "[b, z]", 1},
+		"object closed":            {"additionalProperties: true", "", 1},
+		"list closed":              {"x-extensible-enum", "enum", 1},
+		"wider integer":            {"type: integer", "type: integer, format: int64", 1},
+		"new status":               {`{"200"`, `{"202": {}, "200"`, 1},
+		"new media type":           {"{j: {", "{k: {}, j: {", 1},
+		"renamed component":        {"Answer", "Reply", 1},
+	} {
+		was, is := parseOpenAPI(t, []byte(released)), parseOpenAPI(t, []byte(strings.ReplaceAll(released, c.from, c.to)))
+		if got := append(openAPIBreaks(was, is, true), removedComponents(was, is)...); len(got) != c.breaks {
+			t.Errorf("%s: got %q, want %d breaks", name, got, c.breaks)
+		}
 	}
 }
 
@@ -85,7 +137,7 @@ paths:
 		"removed response value":   {"[c, d]", "[c]"},
 	} {
 		changed := strings.Replace(released, edit[0], edit[1], 1)
-		if got := openAPIBreaks(parseOpenAPI(t, []byte(released)), parseOpenAPI(t, []byte(changed))); len(got) != 1 {
+		if got := openAPIBreaks(parseOpenAPI(t, []byte(released)), parseOpenAPI(t, []byte(changed)), false); len(got) != 1 {
 			t.Errorf("%s: got %q, want one break", name, got)
 		}
 	}
@@ -112,6 +164,9 @@ func (n node) list(name string) (texts []string) {
 	}
 	return texts
 }
+
+// values returns the values that a schema lists, whether or not the list may grow.
+func (n node) values() []string { return slices.Concat(n.list("enum"), n.list(apischema.KnownValues)) }
 
 func parseOpenAPI(t *testing.T, text []byte) (document node) {
 	t.Helper()
@@ -176,11 +231,22 @@ func (document node) parameters(path, method string) map[string]node {
 // responses that only the released document describes.
 type openAPIComparison struct {
 	released, current node
+	generated         bool // also find additions that a client generated from the released document cannot read
 	breaks            []string
 }
 
-func openAPIBreaks(released, current node) []string {
-	c := &openAPIComparison{released: released, current: current}
+// removedComponents finds the types that code written for a generated client would lose when it is generated again.
+func removedComponents(released, current node) (breaks []string) {
+	for name := range released.child("components").child("schemas") {
+		if current.child("components").child("schemas")[name] == nil {
+			breaks = append(breaks, "component "+name+": removed or renamed")
+		}
+	}
+	return breaks
+}
+
+func openAPIBreaks(released, current node, generated bool) []string {
+	c := &openAPIComparison{released: released, current: current, generated: generated}
 	for path := range released.child("paths") {
 		for method := range released.child("paths").child(path) {
 			if method != "parameters" {
@@ -230,7 +296,32 @@ func (c *openAPIComparison) operation(path, method string) {
 			c.check(now.child("headers")[name] != nil, at, "header %s removed", name)
 		}
 		c.content(at, before, now, c.returns)
+		c.nothingAdded(at, "media type", before.child("content"), now.child("content"))
 	}
+	c.nothingAdded(at, "status", was.child("responses"), is.child("responses"))
+}
+
+// nothingAdded records a break for each new member, of a kind that a generated client does not tolerate.
+func (c *openAPIComparison) nothingAdded(at, kind string, was, is node) {
+	for name := range is {
+		c.check(!c.generated || was[name] != nil, at, "a generated client cannot read the new %s %s", kind, name)
+	}
+}
+
+// staysReadable is the rule for responses that a generated client reads. Such a client rejects a field or value that
+// its document did not announce, and may hold an integer in 32 bits.
+func (c *openAPIComparison) staysReadable(at string, was, is node) {
+	if was["additionalProperties"] == true {
+		c.check(is["additionalProperties"] == true, at, "no longer allows new fields")
+	} else if was["properties"] != nil {
+		c.nothingAdded(at, "field", was.child("properties"), is.child("properties"))
+	}
+	if was["enum"] != nil {
+		c.check(isSubset(is.values(), was.values()), at, "a generated client cannot read all of %v", is.values())
+	} else {
+		c.check(is["enum"] == nil, at, "no longer allows new values")
+	}
+	c.check(is["format"] != "int64" || was["format"] == "int64", at, "now needs 64 bits")
 }
 
 // rule compares two schemas without descending into their properties and items.
@@ -247,8 +338,8 @@ func (c *openAPIComparison) content(at string, was, is node, compare rule) {
 func (c *openAPIComparison) schema(at string, was, is node, compare rule) {
 	was, is = c.released.resolve(was), c.current.resolve(is)
 	compare(at, was, is)
-	if is["enum"] != nil {
-		c.check(isSubset(was.list("enum"), is.list("enum")), at, "values changed from %v to %v", was["enum"], is["enum"])
+	if is.values() != nil {
+		c.check(isSubset(was.values(), is.values()), at, "values changed from %v to %v", was.values(), is.values())
 	}
 	for name, property := range was.child("properties") {
 		if now := is.child("properties").child(name); c.check(now != nil, at+"."+name, "removed") {
@@ -267,7 +358,7 @@ func (c *openAPIComparison) accepts(at string, was, is node) {
 	if types := typesOf(was); is["type"] != nil {
 		c.check(types != nil && isSubset(types, is.list("type")), at, "type changed from %v to %v", types, is["type"])
 	}
-	c.check(is["enum"] == nil || was["enum"] != nil, at, "now limited to %v", is["enum"])
+	c.check(is.values() == nil || was.values() != nil, at, "now limited to %v", is.values())
 	c.check(isSubset(is.list("required"), was.list("required")), at, "now requires %v", is["required"])
 	c.check(is["additionalProperties"] != false || was["additionalProperties"] == false, at, "now rejects unknown properties")
 	for keyword, value := range is {
@@ -275,7 +366,8 @@ func (c *openAPIComparison) accepts(at string, was, is node) {
 		old, had := was[keyword].(float64)
 		switch keyword {
 		case "pattern", "format":
-			c.check(value == was[keyword], at, "%s changed from %v to %v", keyword, was[keyword], value)
+			restricts := value != "binary" && value != "int64"
+			c.check(value == was[keyword] || !restricts, at, "%s changed from %v to %v", keyword, was[keyword], value)
 		case "minimum", "minLength", "minItems":
 			c.check(had && limit <= old, at, "%s raised to %v", keyword, limit)
 		case "maximum", "maxLength", "maxItems":
@@ -286,10 +378,14 @@ func (c *openAPIComparison) accepts(at string, was, is node) {
 
 // returns is the rule for responses: every guarantee must remain.
 func (c *openAPIComparison) returns(at string, was, is node) {
-	if types := typesOf(was); types != nil {
+	if c.generated {
+		c.staysReadable(at, was, is)
+	}
+	// Generators fail on a list of types, so a schema that had one now has none.
+	if types := typesOf(was); len(types) == 1 || typesOf(is) != nil && types != nil {
 		c.check(slices.Equal(types, typesOf(is)), at, "type changed from %v to %v", types, typesOf(is))
 	}
-	c.check(was["enum"] == nil || is["enum"] != nil, at, "no longer lists its values")
+	c.check(was.values() == nil || is.values() != nil, at, "no longer lists its values")
 	c.check(isSubset(was.list("required"), is.list("required")), at, "required changed from %v to %v", was["required"], is["required"])
 	for _, keyword := range []string{"pattern", "format"} {
 		c.check(was[keyword] == nil || was[keyword] == is[keyword], at, "%s changed from %v to %v", keyword, was[keyword], is[keyword])

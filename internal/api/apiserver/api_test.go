@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
@@ -412,7 +413,7 @@ func TestAnswersFitTheirSchemas(t *testing.T) {
 }
 
 // checkAnswer holds an answer against what the operation describes.
-func checkAnswer(t *testing.T, document *document, op *operation, call string, a webtest.Response) {
+func checkAnswer(t *testing.T, document *apischema.Document, op *operation, call string, a webtest.Response) {
 	t.Helper()
 	described := op.Responses[fmt.Sprint(a.Status)]
 	if described == nil {
@@ -423,7 +424,7 @@ func checkAnswer(t *testing.T, document *document, op *operation, call string, a
 		described = op.Responses["default"]
 	}
 	if described.Ref != "" {
-		b, err := json.Marshal(member(document.root, strings.Split(described.Ref, "/")[1:]...))
+		b, err := json.Marshal(document.Member(strings.Split(described.Ref, "/")[1:]...))
 		if err == nil {
 			err = json.Unmarshal(b, &described)
 		}

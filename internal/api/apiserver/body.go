@@ -16,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/jsontext"
 )
 
@@ -23,8 +24,9 @@ import (
 // every export can be applied again.
 const MaxBody = 64 << 10
 
-// body reads the request's body, which must be of one of the types.
-func (c *call) body(limit int64, types ...string) ([]byte, error) {
+// body reads the request's body, which must have a media type that the route declares, or one of the synonyms.
+func (c *call) body(limit int64, synonyms ...string) ([]byte, error) {
+	types := slices.Concat(c.route.request.mediaTypes, synonyms)
 	sent, _, err := mime.ParseMediaType(c.r.Header.Get("Content-Type"))
 	if err != nil || !slices.Contains(types, sent) {
 		return nil, &api.Problem{Status: http.StatusUnsupportedMediaType, Type: "bad-body", Detail: fmt.Sprintf("send the body with `Content-Type: %s`, not %q", types[0], c.r.Header.Get("Content-Type"))}
@@ -68,7 +70,7 @@ func (c *call) decodeUpTo(limit int64, into any) error {
 	if declared := c.route.request.body; reflect.TypeOf(into).Elem() != declared {
 		return fmt.Errorf("%s %s declares a body of type %v, but decodes into %T", c.route.Method, c.route.Path, declared, into)
 	}
-	text, err := c.body(limit, "application/json")
+	text, err := c.body(limit)
 	if err != nil {
 		return err
 	}
@@ -110,20 +112,21 @@ func (c *call) fits(text []byte) (value any, err error) {
 	if err := strict(text, &value); err != nil {
 		return nil, badBody("invalid JSON: %v", err)
 	}
-	d, err := openAPIDocument()
+	d, err := strictDocument()
 	if err != nil {
 		return nil, err
 	}
-	schema := d.requestSchema(c.route)
+	operation := d.Member("paths", c.route.Path, strings.ToLower(c.route.Method))
+	schema := apischema.Member(operation, "requestBody", "content", "application/json", "schema")
 	if schema == nil {
 		return nil, fmt.Errorf("openapi.json has no body for %s %s; regenerate it", c.route.Method, c.route.Path)
 	}
-	found, err := d.validate(schema, value)
+	found, err := d.Validate(schema, value)
 	if err != nil {
 		return nil, err
 	}
 	if at, ok := findNUL(value, ""); ok {
-		found = append(found, violation{at, "contains a NUL character"})
+		found = append(found, apischema.Violation{At: at, Detail: "contains a NUL character"})
 	}
 	if len(found) == 0 {
 		return value, nil

@@ -67,7 +67,7 @@ var configurationRoutes = []Route{{
 	summary: "Export partners and organisations as YAML",
 	description: "The export can be applied again without causing any changes. It includes the digests of tokens " +
 		"declared in YAML, but not tokens issued by the gateway.",
-	response: ok[string]("The YAML").as("application/yaml").withETag("The version of the whole configuration"),
+	response: file("The YAML", "application/yaml").withETag("The version of the whole configuration"),
 }, {
 	Method: http.MethodPost, Path: "/configuration/diff", Role: accounts.Admin, amounts: noAmounts,
 	id: "diffConfiguration", do: (*call).diffConfiguration,
@@ -154,7 +154,7 @@ func (c *call) replyChanges(changes partners.Changes, left partners.Left, awaite
 }
 
 func (c *call) diffConfiguration() error {
-	text, err := c.body(partners.MaxText, "application/yaml", "application/x-yaml", "text/yaml")
+	text, err := c.body(partners.MaxText, "application/x-yaml", "text/yaml")
 	if err != nil {
 		return err
 	}
@@ -289,7 +289,7 @@ func (c *call) patchPartner() error {
 		return &api.Problem{Status: http.StatusPreconditionRequired, Type: "precondition-required",
 			Detail: "If-Match is required; set it to the ETag of the revision that you are editing"}
 	}
-	patch, err := c.body(partners.MaxText, "application/merge-patch+json", "application/json")
+	patch, err := c.body(partners.MaxText, "application/json")
 	if err != nil {
 		return err
 	}

@@ -111,8 +111,8 @@ func parametersCell(rt Route) string {
 	if rt.ifMatch.etagFrom != "" {
 		list = append(list, "header `If-Match`")
 	}
-	if rt.request.body != nil {
-		list = append(list, "body `"+rt.request.mediaType+"`")
+	if rt.request.mediaTypes != nil {
+		list = append(list, "body `"+rt.request.mediaTypes[0]+"`")
 	}
 	return strings.Join(list, ", ")
 }

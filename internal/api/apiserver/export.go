@@ -117,7 +117,7 @@ func (c *call) exportDocuments() error {
 		f.Class = documents.ClassInvoice
 	}
 	mediaType, _, _ := strings.Cut(format.contentType, ";")
-	if taken := c.r.Header.Values("Accept"); len(taken) > 0 && !accepts(strings.Join(taken, ","), mediaType) {
+	if !c.acceptsAny(mediaType, octetStream) {
 		return &api.Problem{Status: http.StatusNotAcceptable, Type: "not-acceptable",
 			Detail: "the response type is " + mediaType + ", which the Accept header does not allow; use the \"format\" parameter to choose another type"}
 	}

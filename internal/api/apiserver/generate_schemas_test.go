@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/api/schemagen"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/partners"
@@ -35,7 +37,7 @@ var (
 	// namedEnums are the lists that an enum tag can refer to.
 	namedEnums = map[string]any{
 		"$classes": msgtype.ClassNames(), "$formats": msgtype.Formats(), "$failures": api.FailureKinds,
-		"$roles": accounts.Roles,
+		"$roles": accounts.Roles, "$causes": api.DriftCauses,
 	}
 	// packagePath matches the directories in the name of a type argument.
 	packagePath = regexp.MustCompile(`[\w./]+/`)
@@ -47,7 +49,8 @@ type schemaGenerator struct {
 	t        *testing.T
 	comments map[string]string // of package api
 	notes    map[string]string
-	used     map[string]bool // names of notes
+	used     map[string]bool       // names of notes
+	returned map[reflect.Type]bool // the types that occur in a response
 }
 
 func newSchemaGenerator(t *testing.T) *schemaGenerator {
@@ -60,6 +63,20 @@ func newSchemaGenerator(t *testing.T) *schemaGenerator {
 	g.Known, g.Property = knownSchemas, g.property
 	g.Ref = func(t reflect.Type) string { return "#/components/schemas/" + g.name(t) }
 	return g
+}
+
+// findReturned fills g.returned. It must run before the generator sees the type of a request.
+func (g *schemaGenerator) findReturned() {
+	g.Schema(reflect.TypeFor[api.Problem]())
+	for _, rt := range Routes {
+		if rt.response.body != nil {
+			g.Schema(rt.response.body)
+		}
+	}
+	g.returned = map[reflect.Type]bool{}
+	for t := range g.Definitions() {
+		g.returned[t] = true
+	}
 }
 
 // describe returns the tags and the description of a type or field, from its note or else from its comment.
@@ -113,8 +130,8 @@ func (g *schemaGenerator) constrained(t reflect.Type, tag reflect.StructTag) sch
 		return obj("type", "array", "items", g.constrained(t.Elem(), tag))
 	case opaque == "CloudEvent":
 		return g.Schema(reflect.TypeFor[api.CloudEvent]())
-	case strings.Contains(opaque, ","):
-		return obj("type", strings.Split(opaque, ","))
+	case opaque == "array":
+		return obj("type", "array", "items", obj())
 	case opaque != "":
 		return obj("type", opaque)
 	case t.Kind() == reflect.Map && t.Elem().Kind() != reflect.Interface:
@@ -130,9 +147,47 @@ func (g *schemaGenerator) constrained(t reflect.Type, tag reflect.StructTag) sch
 	if format := tag.Get("format"); format == "sha256" {
 		s = s.With("pattern", "^[0-9a-f]{64}$")
 	} else {
-		s = s.With("format", format)
+		s = s.With("format", cmp.Or(format, integerFormat(s, t, tag)))
 	}
 	return withLiterals(s, tag, "minLength", "maxLength", "minimum", "maximum")
+}
+
+// integerFormat returns int64 for an integer that may exceed the 32 bits that Java clients would otherwise give it.
+func integerFormat(s schemagen.Object, t reflect.Type, tag reflect.StructTag) string {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	_, err := strconv.ParseInt(tag.Get("maximum"), 10, 32)
+	small := err == nil || t.Size() < 4 || t.Kind() == reflect.Int32
+	if small || !reflect.DeepEqual(s, obj("type", "integer")) {
+		return ""
+	}
+	return "int64"
+}
+
+// withOpenLists returns a schema in which every enumeration is a string with known values. They are repeated in the
+// description, which generators copy to the client.
+func withOpenLists(schema schemagen.Object) (open schemagen.Object) {
+	open = obj()
+	var known string
+	for _, m := range schema {
+		switch value, isSchema := m.Value.(schemagen.Object); {
+		case isSchema:
+			open = open.With(m.Name, withOpenLists(value))
+		case m.Name == "enum":
+			open = open.With("type", "string", apischema.KnownValues, m.Value)
+			var values []string
+			for _, v := range reflect.ValueOf(m.Value).Seq2() {
+				values = append(values, v.String())
+			}
+			known = "Known values: " + strings.Join(values, ", ")
+		case m.Name == "description" && known != "":
+			known = strings.TrimSuffix(m.Value.(string), ".") + ". " + known
+		default:
+			open = append(open, m)
+		}
+	}
+	return open.With("description", known)
 }
 
 // withLiterals copies tags whose values are JSON literals to a schema.
@@ -148,9 +203,10 @@ func withLiterals(s schemagen.Object, tag reflect.StructTag, keywords ...string)
 // components defines the types that have been referred to, ordered by name.
 func (g *schemaGenerator) components() (components schemagen.Object) {
 	for t, schema := range g.Definitions() {
-		if t != reflect.TypeFor[api.CloudEvent]() { // CloudEvents allows extension attributes
-			schema = schema.With("additionalProperties", false)
+		if g.returned[t] {
+			schema = withOpenLists(schema)
 		}
+		schema = schema.With("additionalProperties", g.returned[t]) // the Java generator takes its absence for false
 		_, description := g.describe(t.String())
 		if goName, _, _ := strings.Cut(t.Name(), "["); strings.HasPrefix(description, goName+" ") {
 			description = g.name(t) + description[len(goName):]

@@ -17,6 +17,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/api/schemagen"
 )
 
@@ -48,6 +49,7 @@ func checkGenerated(t *testing.T, file string, want []byte) {
 
 func TestGeneratedOpenAPIDocumentIsFresh(t *testing.T) {
 	g := newSchemaGenerator(t)
+	g.findReturned()
 	var paths schemagen.Object
 	for _, rt := range Routes {
 		i := slices.IndexFunc(paths, func(m schemagen.Member) bool { return m.Name == rt.Path })
@@ -81,7 +83,9 @@ const apiDescription = "The API is served on the operations listener under /api/
 	"except those that return this OpenAPI document and the JSON Schemas. The x-role field gives the minimum role for an " +
 	"endpoint: viewer, consumer, operator, approver or admin. Each role includes the permissions of the roles before it. " +
 	`Lists are paginated. If a response has a "next" field, its value is the cursor for the next page. Unknown ` +
-	"parameters are rejected. Errors are returned as application/problem+json (RFC 9457)."
+	"parameters are rejected. Errors are returned as application/problem+json (RFC 9457). Later releases may add " +
+	"fields to a response, and values to a list marked " + apischema.KnownValues + ". A request may contain only the " +
+	"fields and values that are listed, even if it shares its schema with a response."
 
 func operationOf(g *schemaGenerator, rt Route) schemagen.Object {
 	op := obj("operationId", rt.id, "summary", rt.summary, "description", rt.description, "x-role", string(rt.Role))
@@ -91,18 +95,28 @@ func operationOf(g *schemaGenerator, rt Route) schemagen.Object {
 	if parameters := parametersOf(rt); parameters != nil {
 		op = op.With("parameters", parameters)
 	}
-	if r := rt.request; r.body != nil {
-		var example any = json.RawMessage(r.example)
-		if r.body.Kind() == reflect.String {
-			example = r.example
-		}
-		op = op.With("requestBody", obj("required", true, "content", obj(r.mediaType, obj("schema", g.Schema(r.body), "example", example))))
+	if rt.request.mediaTypes != nil {
+		op = op.With("requestBody", obj("required", true, "content", requestContent(g, rt.request)))
 	}
 	var responses schemagen.Object
 	for _, status := range slices.Sorted(maps.Keys(rt.response.statuses)) {
 		responses = responses.With(strconv.Itoa(status), responseOf(g, rt, status))
 	}
 	return op.With("responses", responses.With("default", obj("$ref", "#/components/responses/Problem")))
+}
+
+// binary is the schema of a file. A client would transcode a plain string, and discard a body without a schema.
+var binary = obj("type", "string", "format", "binary")
+
+func requestContent(g *schemaGenerator, r request) schemagen.Object {
+	if r.body != nil {
+		return obj(r.mediaTypes[0], obj("schema", g.Schema(r.body), "example", json.RawMessage(r.example)))
+	}
+	content := obj(r.mediaTypes[0], obj("schema", binary, "example", r.example))
+	for _, mediaType := range r.mediaTypes[1:] {
+		content = content.With(mediaType, obj("schema", binary))
+	}
+	return content
 }
 
 func responseOf(g *schemaGenerator, rt Route, status int) schemagen.Object {
@@ -116,7 +130,7 @@ func responseOf(g *schemaGenerator, rt Route, status int) schemagen.Object {
 	}
 	var content schemagen.Object
 	for _, mediaType := range r.mediaTypes {
-		media := obj()
+		media := obj("schema", binary)
 		if r.body != nil && mediaType != octetStream {
 			media = obj("schema", g.Schema(r.body))
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/platform/table"
 )
 
 var mappingRoutes = []Route{{
@@ -89,7 +88,7 @@ func (c *call) loadMappings() error {
 }
 
 func (c *call) importMappings() error {
-	file, err := c.body(complete.MaxBytes, textCSV, table.WorkbookType)
+	file, err := c.body(complete.MaxBytes)
 	if err != nil {
 		return err
 	}

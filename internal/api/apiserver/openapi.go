@@ -2,11 +2,10 @@ package apiserver
 
 import (
 	_ "embed"
-	"encoding/json"
-	"fmt"
 	"net/http"
-	"strings"
 	"sync"
+
+	"github.com/edigw/edigw/internal/api/apischema"
 )
 
 var schemaRoutes = []Route{{
@@ -35,43 +34,20 @@ var schemaRoutes = []Route{{
 //go:embed openapi.json
 var openAPIText []byte
 
-// document is the OpenAPI document. Request bodies are validated against it, so the two cannot disagree.
-type document struct {
-	json []byte // as served, with the response examples
-	schemas
-}
-
-var openAPIDocument = sync.OnceValues(func() (d *document, err error) {
-	d = &document{}
-	if err := json.Unmarshal(openAPIText, &d.root); err != nil {
-		return nil, fmt.Errorf("openapi.json: %w", err)
-	}
-	d.json, err = withExamples(d.root, examplesText)
-	return d, err
-})
-
-// requestSchema returns the schema of a route's JSON body, or nil.
-func (d *document) requestSchema(rt *Route) any {
-	return member(d.root, "paths", rt.Path, strings.ToLower(rt.Method), "requestBody", "content", "application/json", "schema")
-}
-
-// member follows names through nested JSON objects. It returns nil if one is missing.
-func member(value any, names ...string) any {
-	for _, name := range names {
-		object, _ := value.(map[string]any)
-		value = object[name]
-	}
-	return value
-}
+var (
+	// strictDocument validates request bodies, so they cannot disagree with the OpenAPI document.
+	strictDocument = sync.OnceValues(func() (*apischema.Document, error) { return apischema.Parse(openAPIText) })
+	servedDocument = sync.OnceValues(func() ([]byte, error) { return withExamples(openAPIText, examplesText) })
+)
 
 func (c *call) openAPI() error {
-	d, err := openAPIDocument()
+	text, err := servedDocument()
 	if err != nil {
 		return err
 	}
 	c.w.Header().Set("Content-Type", "application/json")
 	c.w.WriteHeader(http.StatusOK)
-	if _, err := c.w.Write(d.json); err != nil {
+	if _, err := c.w.Write(text); err != nil {
 		c.api.Log.DebugContext(c.ctx(), "the client disconnected during the response", "err", err)
 	}
 	return nil

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/api/apischema"
 )
 
 // operation is the part of an OpenAPI operation that tests compare with real requests and responses.
@@ -18,16 +20,16 @@ type describedBody struct {
 }
 
 // described returns the operations of the OpenAPI document by names such as "GET /partners".
-func described(t *testing.T) (operations map[string]*operation, d *document) {
+func described(t *testing.T) (operations map[string]*operation, d *apischema.Document) {
 	t.Helper()
-	d, err := openAPIDocument()
+	d, err := strictDocument()
 	if err != nil {
 		t.Fatal(err)
 	}
 	var parsed struct {
 		Paths map[string]map[string]*operation
 	}
-	if err := json.Unmarshal(d.json, &parsed); err != nil {
+	if err := json.Unmarshal(openAPIText, &parsed); err != nil {
 		t.Fatal(err)
 	}
 	operations = map[string]*operation{}
@@ -55,7 +57,7 @@ func TestEveryRouteIsFullyDeclared(t *testing.T) {
 			links[l.operation] = name
 		}
 		if op := operations[name]; op != nil && op.RequestBody != nil {
-			media := op.RequestBody.Content[rt.request.mediaType]
+			media := op.RequestBody.Content[rt.request.mediaTypes[0]]
 			for _, v := range violations(t, document, media.Schema, media.Example) {
 				t.Errorf("the example request of %s does not match its schema: %s", name, v)
 			}
@@ -69,9 +71,9 @@ func TestEveryRouteIsFullyDeclared(t *testing.T) {
 }
 
 // violations validates value against a schema of the OpenAPI document.
-func violations(t *testing.T, d *document, schema, value any) []violation {
+func violations(t *testing.T, d *apischema.Document, schema, value any) []apischema.Violation {
 	t.Helper()
-	list, err := d.validate(schema, value)
+	list, err := d.Validate(schema, value)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -232,7 +232,7 @@ func (c *call) applyPartners() error {
 	if err != nil {
 		return err
 	}
-	text, err := c.body(partners.MaxText, "application/yaml", "application/x-yaml", "text/yaml")
+	text, err := c.body(partners.MaxText, "application/x-yaml", "text/yaml")
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 // other windows by it: by its own document, or by what its class or organisation says.
 // The entity tag is the configuration's that it was judged on, for who applies it.
 func (c *call) previewConfiguration() error {
-	text, err := c.body(partners.MaxText, "application/yaml", "application/x-yaml", "text/yaml")
+	text, err := c.body(partners.MaxText, "application/x-yaml", "text/yaml")
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/platform/table"
 )
 
 // Routes lists every API operation. Each group is declared beside its handlers.
@@ -58,43 +59,50 @@ type precondition struct {
 
 // request describes the body that a route takes.
 type request struct {
-	mediaType string
-	body      reflect.Type
-	example   string
+	mediaTypes []string     // the example has the first
+	body       reflect.Type // nil for a file
+	example    string
 }
 
 // jsonBody declares a JSON body, which the handler reads with call.decode into a T.
 func jsonBody[T any](example string) request {
-	return request{"application/json", reflect.TypeFor[T](), example}
+	return request{[]string{"application/json"}, reflect.TypeFor[T](), example}
 }
 
 // mergePatchBody declares a JSON merge patch (RFC 7396).
 func mergePatchBody(example string) request {
-	return request{"application/merge-patch+json", reflect.TypeFor[map[string]any](), example}
+	return request{[]string{"application/merge-patch+json"}, reflect.TypeFor[map[string]any](), example}
 }
 
 // yamlBody declares a partner configuration in YAML.
-func yamlBody(example string) request {
-	return request{"application/yaml", reflect.TypeFor[string](), example}
-}
+func yamlBody(example string) request { return fileBody(example, "application/yaml") }
 
 const textCSV = "text/csv"
 
-// csvBody declares a CSV file.
-func csvBody(example string) request { return request{textCSV, reflect.TypeFor[string](), example} }
+// csvBody declares a CSV file or an Excel workbook.
+func csvBody(example string) request { return fileBody(example, textCSV, table.WorkbookType) }
+
+// fileBody declares a file in one of the given media types.
+func fileBody(example string, mediaTypes ...string) request {
+	return request{mediaTypes: orOctetStream(mediaTypes), example: example}
+}
 
 const octetStream = "application/octet-stream"
 
-// fileBody declares a body that the handler streams, whatever its Content-Type.
-func fileBody(example string) request {
-	return request{octetStream, reflect.TypeFor[string](), example}
+// orOctetStream completes the media types of a file. Some client generators know no other type for bytes, and omit an
+// upload or download without it.
+func orOctetStream(mediaTypes []string) []string {
+	if slices.Contains(mediaTypes, octetStream) {
+		return mediaTypes
+	}
+	return append(mediaTypes, octetStream)
 }
 
 // response describes the successful responses of a route. Any route can also return a problem.
 type response struct {
 	statuses   map[int]string // descriptions by status code
 	mediaTypes []string
-	body       reflect.Type // nil if the body has no schema
+	body       reflect.Type // nil for a file
 	etag       string       // description of the ETag header, if there is one
 	links      []link
 }
@@ -115,7 +123,7 @@ func replies[T any](status int, description string) response {
 
 // file declares a 200 response that the handler writes itself, in one of the given media types.
 func file(description string, mediaTypes ...string) response {
-	return response{statuses: map[int]string{http.StatusOK: description}, mediaTypes: mediaTypes}
+	return response{statuses: map[int]string{http.StatusOK: description}, mediaTypes: orOctetStream(mediaTypes)}
 }
 
 // noContent declares a 204 response.
@@ -131,7 +139,7 @@ func (r response) or(status int, description string) response {
 
 // orFile adds a file as an alternative to the JSON body.
 func (r response) orFile() response {
-	r.mediaTypes = append(r.mediaTypes, octetStream)
+	r.mediaTypes = orOctetStream(r.mediaTypes)
 	return r
 }
 

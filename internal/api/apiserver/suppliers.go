@@ -9,7 +9,6 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/platform/table"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -97,7 +96,7 @@ func (c *call) loadSuppliers() error {
 }
 
 func (c *call) importSuppliers() error {
-	file, err := c.body(suppliers.MaxBytes, textCSV, table.WorkbookType)
+	file, err := c.body(suppliers.MaxBytes)
 	if err != nil {
 		return err
 	}

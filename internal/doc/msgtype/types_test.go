@@ -198,7 +198,7 @@ func TestAPIListsEveryFormat(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	enum := regexp.MustCompile(`"formats": \{[^}]*"enum":\[(.*)\]`).FindSubmatch(spec)
+	enum := regexp.MustCompile(`"formats": \{[^}]*"x-extensible-enum": ?\[([^]]*)\]`).FindSubmatch(spec)
 	for _, format := range msgtype.Formats() {
 		if format != "Batch" && (enum == nil || !strings.Contains(string(enum[1]), `"`+format+`"`)) {
 			t.Errorf("a comparison can return the format %s, which openapi.json does not allow", format)

@@ -1,4 +1,4 @@
-package apiserver
+package apischema
 
 import (
 	"cmp"
@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
@@ -16,46 +15,40 @@ import (
 	textmessage "golang.org/x/text/message"
 )
 
-// schemas validates values against the JSON Schemas of an OpenAPI 3.1 document.
-type schemas struct {
-	root     any
-	compiled sync.Map // *jsonschema.Schema by the JSON text of the schema
-}
-
-// violation is one validation error in a JSON value.
-type violation struct {
+// Violation is one validation error in a JSON value.
+type Violation struct {
 	At     string // for example .letters[0].partner; empty for the whole value
 	Detail string
 }
 
-func (v violation) String() string { return v.At + ": " + v.Detail }
+func (v Violation) String() string { return v.At + ": " + v.Detail }
 
 // compile compiles a schema that may refer to the components of the document.
-func (s *schemas) compile(schema any) (*jsonschema.Schema, error) {
+func (d *Document) compile(schema any) (*jsonschema.Schema, error) {
 	text, err := json.Marshal(schema)
 	if err != nil {
 		return nil, err
 	}
-	if cached, ok := s.compiled.Load(string(text)); ok {
+	if cached, ok := d.compiled.Load(string(text)); ok {
 		return cached.(*jsonschema.Schema), nil
 	}
 	const url = "urn:edigw:openapi"
 	c := jsonschema.NewCompiler()
 	c.AssertFormat()
-	if err := c.AddResource(url, map[string]any{"allOf": []any{schema}, "components": member(s.root, "components")}); err != nil {
+	if err := c.AddResource(url, map[string]any{"allOf": []any{schema}, "components": d.Member("components")}); err != nil {
 		return nil, err
 	}
 	compiled, err := c.Compile(url)
 	if err == nil {
-		s.compiled.Store(string(text), compiled)
+		d.compiled.Store(string(text), compiled)
 	}
 	return compiled, err
 }
 
-// validate returns the violations of schema in value, in document order with object members sorted by name. The
+// Validate returns the violations of schema in value, in document order with object members sorted by name. The
 // error reports an invalid schema.
-func (s *schemas) validate(schema, value any) ([]violation, error) {
-	compiled, err := s.compile(schema)
+func (d *Document) Validate(schema, value any) ([]Violation, error) {
+	compiled, err := d.compile(schema)
 	if err != nil {
 		return nil, fmt.Errorf("compile schema: %w", err)
 	}
@@ -68,11 +61,11 @@ func (s *schemas) validate(schema, value any) ([]violation, error) {
 	slices.SortStableFunc(leaves, func(a, b *jsonschema.ValidationError) int {
 		return slices.CompareFunc(a.InstanceLocation, b.InstanceLocation, compareTokens)
 	})
-	var list []violation
+	var list []Violation
 	for _, leaf := range leaves {
 		at, found := locate(value, leaf.InstanceLocation)
 		for _, detail := range describeViolation(leaf.ErrorKind, found) {
-			list = append(list, violation{at, detail})
+			list = append(list, Violation{at, detail})
 		}
 	}
 	return list, nil
