@@ -133,10 +133,12 @@ type QueueItem struct {
 	// Whether the bank account or the payee changed, or may have changed
 	PaymentChange bool `json:"payment_change,omitempty"`
 	// For a drift with payment_change, what the comparison found
-	PaymentWarning string          `json:"payment_warning,omitempty" enum:"account,account_added,payee,account_removed,bank,holder,means,details,not_compared"`
-	Assignee       string          `json:"assignee,omitempty"`
-	Proposed       *dedup.Proposed `json:"proposed,omitempty"` // The decision that awaits approval
-	ProposalKind   string          `json:"proposal_kind,omitempty" enum:"drift,release,mail,go_live,payment_checks"`
+	PaymentWarning string `json:"payment_warning,omitempty" enum:"account,account_added,payee,account_removed,bank,holder,means,details,not_compared"`
+	Assignee       string `json:"assignee,omitempty"`
+	// For a row whose items are assigned to different users, those users. The row then has no assignee
+	SharedBy     []string        `json:"shared_by,omitempty"`
+	Proposed     *dedup.Proposed `json:"proposed,omitempty"` // The decision that awaits approval
+	ProposalKind string          `json:"proposal_kind,omitempty" enum:"drift,release,mail,go_live,payment_checks"`
 	// How the proposer confirmed the payment details with the supplier
 	Confirmation string `json:"confirmation,omitempty"`
 
@@ -219,4 +221,12 @@ type QueueDismissed struct {
 	Summaries []string          `json:"summaries,omitempty"` // What happened, for up to five of the problems
 	DryRun    bool              `json:"dry_run,omitempty"`
 	Until     time.Time         `json:"until,omitzero"` // The time of the latest occurrence
+}
+
+// Owners returns the users to whom the item, or some item of the row, is assigned.
+func (i QueueItem) Owners() []string {
+	if i.Assignee != "" {
+		return []string{i.Assignee}
+	}
+	return i.SharedBy
 }

@@ -63,7 +63,7 @@ func (c *queueList) Run(a *app) error {
 			}
 			amount = heldAmountText(&totals)
 		}
-		return []string{item.Risk, item.Kind, item.Supplier, item.Number, amount, item.DueDate, item.Assignee, item.Change, item.Summary, item.ID}
+		return []string{item.Risk, item.Kind, item.Supplier, item.Number, amount, item.DueDate, strings.Join(item.Owners(), ", "), item.Change, item.Summary, item.ID}
 	}
 	assigned := ""
 	if c.Mine {

@@ -92,7 +92,8 @@ type visit struct {
 	lapses   []string            // the requests that the form's changes have ended, as sentences
 	releases []func()            // return the memory of the documents that were read
 
-	automation automationView // kept between the updates of the overview
+	automation    automationView // kept between the updates of the overview
+	queuePartners partnerNames   // and of the queue
 }
 
 func (v *visit) ctx() context.Context { return v.r.Context() }

@@ -45,7 +45,7 @@ var navigation = []navigationGroup{
 	{Name: "traffic", Sections: []section{
 		{Name: "messages", Path: "/messages", Icon: "message", Key: "m", also: []string{"/deliveries"}},
 		{Name: "documents", Path: "/documents", Icon: "document", shown: withPayables},
-		{Name: "sent", Path: "/sent", Icon: "send", Key: "e", counts: []string{api.QueueSend}},
+		{Name: "sent", Path: "/sent", Icon: "send", Key: "e"},
 		{Name: "outbox", Path: "/outbox", Icon: "outbox", tabs: []section{
 			{Name: "outbox", Path: "/outbox", Key: "b"},
 			{Name: "acknowledgements", Path: "/acknowledgements", Key: "k"},

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -39,6 +40,9 @@ type workView struct {
 	Rows    []workRow
 	Kinds   []workChip
 	Changes []workChip
+
+	Partners partnerNames
+	Waiting  int // the rows that the partner filter alone selects
 }
 
 type workRow struct {
@@ -71,7 +75,16 @@ func (v *visit) workQueue() error {
 	}
 	q.QueueSummary = q.OfRows()
 	trail := workTrail{Filters: v.r.URL.Query()}
-	view := workView{Queue: q, Rows: workRows(q, trail)}
+	waiting := q.Total
+	if err := v.countFiltered(&q); err != nil {
+		return err
+	}
+	if v.queuePartners == nil {
+		if v.queuePartners, err = getAll[api.PartnerItem](v, "/partners"); err != nil {
+			return err
+		}
+	}
+	view := workView{Queue: q, Rows: workRows(q, trail), Partners: v.queuePartners, Waiting: waiting}
 	for _, k := range api.QueueKinds {
 		if q.Counts[k] > 0 || k == kind {
 			view.Kinds = append(view.Kinds, workChip{k, wordOf("queue.kind", k), q.Counts[k]})
@@ -84,6 +97,35 @@ func (v *visit) workQueue() error {
 		}
 	}
 	return v.show("queue", view)
+}
+
+// countFiltered makes the counts of q follow the filters by assignee and risk, which the links of its chips keep.
+func (v *visit) countFiltered(q *api.Queue) error {
+	if v.field("assigned")+v.field("assignee")+v.field("risk") == "" {
+		return nil
+	}
+	filtered := func(source string) ([]api.QueueItem, error) {
+		return v.allItems(link(v.filtered(source, "partner", "assigned", "assignee", "risk"), "cursor", ""))
+	}
+	rows, err := filtered(queueSource)
+	if err != nil {
+		return err
+	}
+	q.Total, q.Counts = len(rows), map[string]int{}
+	for _, row := range rows {
+		q.Counts[row.Kind]++
+	}
+	items, err := filtered(ungroupedQueue)
+	for i, g := range q.Groups {
+		q.Groups[i].Count = 0
+		for _, item := range items {
+			if item.Change == g.Change || item.PaymentChange && g.Change == api.PaymentChange {
+				q.Groups[i].Count++
+			}
+		}
+	}
+	q.Groups = slices.DeleteFunc(q.Groups, func(g api.QueueGroup) bool { return g.Count == 0 && g.Change != v.field("change") })
+	return err
 }
 
 // changeLabel names a group of drifts, such as "Price, quantity".
@@ -192,7 +234,7 @@ func (v *visit) dismissWork() error {
 		return v.show("queue_dismiss", dismissalView{QueueDismissed: result, Items: asked.Items, Cutoff: result.Until.Format(time.RFC3339Nano),
 			Action: v.filtered("/queue/dismiss", "kind", "partner", trailParameter), Back: cmp.Or(v.referrer(), "/queue")})
 	}
-	notice := sayCount("queue.dismissed", result.Count)
+	notice := queueNotice(result.Dismissed, sayCount("queue.dismissed", result.Count))
 	if trail, ok := parseTrail(v.field(trailParameter)); ok {
 		return v.openNext(trail, notice)
 	}
@@ -204,7 +246,7 @@ func (v *visit) retryWork() error {
 	if err != nil {
 		return err
 	}
-	return v.done(cmp.Or(v.referrer(), "/queue"), sayCount("queue.retried", result.Retried))
+	return v.done(cmp.Or(v.referrer(), "/queue"), queueNotice(result.Retried, sayCount("queue.retried", result.Retried)))
 }
 
 // assignWork assigns items, and returns to the page of the form.
@@ -219,7 +261,15 @@ func (v *visit) assignWork() error {
 		return err
 	}
 	if asked.Person == "" {
-		return v.done(back, sayCount("queue.unassigned", result.Assigned))
+		return v.done(back, queueNotice(result.Assigned, sayCount("queue.unassigned", result.Assigned)))
 	}
-	return v.done(back, locale.Count("queue.assigned", result.Assigned, asked.Person))
+	return v.done(back, queueNotice(result.Assigned, locale.Count("queue.assigned", result.Assigned, asked.Person)))
+}
+
+// queueNotice returns the notice of an action on so many items, or a caution if it has found none.
+func queueNotice(items int, notice string) string {
+	if items == 0 {
+		return caution + say("form.nothing_left")
+	}
+	return notice
 }

@@ -87,6 +87,7 @@ func (v *visit) allItems(source string) ([]api.QueueItem, error) {
 	for i, item := range q.Items {
 		if len(q.Assignees) > 0 && !slices.Contains(q.Assignees, item.Assignee) { // a viewer gets no list of assignees
 			q.Items[i].Assignee = ""
+			q.Items[i].SharedBy = slices.DeleteFunc(item.SharedBy, func(owner string) bool { return !slices.Contains(q.Assignees, owner) })
 		}
 	}
 	return q.Items, err
@@ -106,7 +107,7 @@ func (v *visit) nextWork(t workTrail, items []api.QueueItem) string {
 	for n := range items {
 		t.Position = (from + n) % len(items)
 		item := items[t.Position]
-		mine := item.Assignee == "" || item.Assignee == v.who.Person || t.Filters.Has("assignee")
+		mine := len(item.Owners()) == 0 || slices.Contains(item.Owners(), v.who.Person) || t.Filters.Has("assignee")
 		if item.Proposed != nil {
 			mine = v.mayApprove(item.Proposed.By)
 		}

@@ -65,7 +65,7 @@ var formCases = map[string][]formCase{
 		return form(at("tokens", r.One(`select token_id::text from api_token where person = 'p. viewer'`), "revoke"))
 	}}},
 
-	"/queue/dismiss": {{audit: "queue.dismissed", late: sameState, fill: func(r *formRig) filledForm {
+	"/queue/dismiss": {{audit: "queue.dismissed", fill: func(r *formRig) filledForm {
 		r.Receive("acme", "", strings.Replace(billed("A", "RE-1", "119.00"), "UNT+14", "UNT+99", 1))
 		return form("/queue/dismiss", "item", r.item().ID, "count", "1", "until", farFuture)
 	}}},

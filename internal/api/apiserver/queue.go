@@ -269,9 +269,8 @@ func (c *call) queueFilter() (queue.Filter, error) {
 			left[u.Person] = u.Disabled != nil || !u.Role.AtLeast(accounts.Operator)
 		}
 		filter.Selects = func(item api.QueueItem) bool {
-			if left[item.Assignee] {
-				item.Assignee = ""
-			}
+			item.SharedBy = slices.DeleteFunc(slices.Clone(item.Owners()), func(owner string) bool { return left[owner] })
+			item.Assignee = ""
 			return c.selects(item)
 		}
 	}
@@ -295,10 +294,13 @@ func (c *call) queueFilter() (queue.Filter, error) {
 // selects reports whether an item matches the request's filters. The risk of a drift may yet fall from high to medium.
 func (c *call) selects(item api.QueueItem) bool {
 	is := func(filter, value string) bool { return c.text[filter] == "" || c.text[filter] == value }
+	belongsTo := func(person string) bool {
+		return slices.ContainsFunc(item.Owners(), func(owner string) bool { return strings.EqualFold(owner, person) })
+	}
 	switch assigned, assignee := c.text["assigned"], c.text["assignee"]; {
-	case assigned == "me" && !strings.EqualFold(item.Assignee, c.who.Person),
-		assigned == "nobody" && item.Assignee != "",
-		assignee != "" && !strings.EqualFold(item.Assignee, assignee):
+	case assigned == "me" && !belongsTo(c.who.Person),
+		assigned == "nobody" && len(item.Owners()) > 0,
+		assignee != "" && !belongsTo(assignee):
 		return false
 	}
 	return is("kind", item.Kind) && is("item_id", item.ID) &&

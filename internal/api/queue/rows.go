@@ -3,6 +3,7 @@ package queue
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/google/uuid"
@@ -95,6 +96,9 @@ func (r *row) item() Item {
 	item.Detail = lead.Detail
 	item.Partner = sole(r.partners)
 	item.Assignee = sole(r.owners)
+	if len(r.owners) > 1 {
+		item.SharedBy = slices.Sorted(maps.Keys(r.owners))
+	}
 	item.Page = problemPage(item.ID)
 	item.Summary = lead.Summary
 	item.Remedy = lead.Remedy

@@ -230,8 +230,8 @@ drift.for_all: Apply to all {0} held payloads
 drift.for_all_hint: Available only if you keep the original or reject the new payloads.
 drift.preview: Preview the effect
 drift.decide: Confirm the decision
-drift.equal.one: 1 other drift has the same differences. Decide both at once.
-drift.equal.other: "{0} other drifts have the same differences. Decide all at once."
+drift.equal.one: Decide this drift and one more with the same differences at once
+drift.equal.other: "Decide this drift and {0} more with the same differences at once"
 drift.will: Effects of this decision
 drift.confirm: Confirm
 drift.propose: Ask for approval
