@@ -184,7 +184,8 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 		line.Status, line.Lost = h.refuse(w, r, d, err, unread)
 		line.Reason, line.Err = reasonOf(err)
 		line.Diagnosis = d.diagnosis()
-		line.Request.HasContent = r.ContentLength != 0 && d.report == nil
+		blank := r.ContentLength == 0 || d.spooled != nil && d.spooled.Blank
+		line.Request.HasContent = !blank && d.report == nil
 		line.Request.Journalled = d.fault != nil && errors.Is(err, d.fault)
 	}
 	line.Took = time.Since(start)

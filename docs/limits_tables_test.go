@@ -49,8 +49,8 @@ var limitTables = map[string][]limit{
 		{"Concurrent unauthenticated deliveries", "gateway.maxUnauthenticated", asCount, "503 for the address with the most requests"},
 		{"Concurrent unauthenticated copies of a large message", "gateway.maxUnauthenticatedCopies", asCount, "503, body unread"},
 		{"`Idempotency-Key` length in characters", "httpin.longestID", asCount, "400"},
-		{"Failed requests quarantined per partner per day, across processes", "gateway.quarantineRows", asCount, "Same response, not journalled"},
-		{"Bytes quarantined per partner per day, across processes", "gateway.quarantineBytes", inBytes, "Journalled without the body"},
+		{"Failed requests quarantined per partner per day, across processes", "gateway.quarantineRows", asCount, "Same response, not journalled. New signed messages may use twice the limit."},
+		{"Bytes quarantined per partner per day, across processes", "gateway.quarantineBytes", inBytes, "Journalled without the body. New signed messages may use twice the limit."},
 	},
 	"compression": {
 		{"gzip ratio, HTTP and AS4", "httpin.DefaultMaxRatio as4.DefaultMaxRatio", asCount, "413; EBMS:0303"},

@@ -93,7 +93,7 @@ func (m *Metrics) Count(l *Line, now time.Time) {
 			m.refusals.note(l, reason, now)
 			m.store(l, reason, now)
 		}
-		if l.Diagnosis != nil && l.attributedPartner() == UnknownPartner {
+		if l.Diagnosis != nil && l.Request.HasContent && l.attributedPartner() == UnknownPartner {
 			m.senders.note(l, reason, now)
 		}
 	} else if l.Err != nil && l.Outcome() == "failed" && !errors.Is(l.Err, context.Canceled) {

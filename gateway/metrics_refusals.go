@@ -54,7 +54,7 @@ func (m *Metrics) store(l *Line, reason string, now time.Time) {
 		return
 	}
 	r := refusals.Refusal{Transport: l.Transport, Reason: reason, Authenticated: l.Partner != UnknownPartner,
-		TransportID: l.MessageID, First: now, Remote: l.Remote, Diagnosis: l.diagnosis(reason)}
+		TransportID: l.MessageID, First: now.Add(-l.Took), Last: now, Remote: l.Remote, Diagnosis: l.diagnosis(reason)}
 	if partner := l.attributedPartner(); partner != UnknownPartner {
 		r.Partner = partner
 	}

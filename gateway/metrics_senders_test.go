@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/edigw/edigw/internal/inbound/refusals"
 )
 
 func TestUnknownSendersAreBounded(t *testing.T) {
@@ -18,7 +20,7 @@ func TestUnknownSendersAreBounded(t *testing.T) {
 	}
 	refuse := func(remote, from string) {
 		m.Count(&Line{Transport: "as2", Partner: UnknownPartner, Remote: remote, Reason: "unknown-trading-partner",
-			Diagnosis: &Diagnosis{From: from, To: "NORTH"}}, time.Now())
+			Diagnosis: &Diagnosis{From: from, To: "NORTH"}, Request: refusals.Request{HasContent: true}}, time.Now())
 	}
 	refuse("192.0.2.1", "ACNE")
 	refuse("192.0.2.1", "ACNE")

@@ -83,7 +83,7 @@ func (g *Gateway) lookUp(ctx context.Context, in *deliveryState) error {
 	if in.key.ID != "" || !slices.ContainsFunc(in.parts, func(p *part) bool { return p.key.ID == "" }) {
 		return nil
 	}
-	kept, err := journal.RefusedToday(ctx, g.Pool, in.Partner.ID, quarantineRows)
+	kept, err := journal.RejectedToday(ctx, g.Pool, in.Partner.ID, quarantineRows)
 	in.overRejectionQuota = kept.Rows >= quarantineRows || kept.Bytes+in.Payload.Size() > quarantineBytes
 	return err
 }

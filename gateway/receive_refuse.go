@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -17,6 +18,26 @@ const (
 	quarantineBytes = 64 << 20
 )
 
+// A quota is a multiple of the daily limits. Only the first attempt of a signed message may use signedQuota, so that neither
+// retries nor unsigned requests displace a message that a further certificate would verify.
+type quota int
+
+const (
+	commonQuota quota = 1
+	signedQuota quota = 2
+)
+
+func (q quota) rows() int    { return int(q) * quarantineRows }
+func (q quota) bytes() int64 { return int64(q) * quarantineBytes }
+
+// claimedSigner returns the certificate that the signature of a faulty message names, or "".
+func (d *Delivery) claimedSigner() string {
+	if d.Diagnosis == nil {
+		return d.Signer
+	}
+	return cmp.Or(d.Diagnosis.Bounded().Signer, d.Signer)
+}
+
 // recordRejection journals a delivery that could not be opened, within the partner's daily limit, and returns its fault. No key
 // is created, so the genuine message will still count as new.
 //
@@ -28,7 +49,11 @@ func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 	}
 	wait := g.maxWait()
 	in := &deliveryState{Delivery: d, mode: modeOf(d), id: g.NewID(), payloadID: g.NewID(), now: g.Now(), waitBudget: &wait}
-	if g.quarantine.isFull(d.Partner.ID, in.now) {
+	limit := commonQuota
+	if d.TransportID != "" && d.claimedSigner() != "" {
+		limit = signedQuota
+	}
+	if g.quarantine.isFull(d.Partner.ID, limit, in.now) {
 		return d.beyondQuarantine()
 	}
 	release, err := g.acquire(ctx, in, refusalConn)
@@ -36,9 +61,9 @@ func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 		return err
 	}
 	defer release()
-	if full, err := g.quarantineIsFull(ctx, in); err != nil {
+	if limit, err = g.quotaOf(ctx, in, limit); err != nil {
 		return err
-	} else if full { // filled while waiting, or by another process
+	} else if limit == 0 { // filled while waiting, or by another process
 		return d.beyondQuarantine()
 	}
 	mdnEvents, err := g.rejectionMDNEvent(in)
@@ -51,18 +76,17 @@ func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 	}
 	defer s.End()
 	var kept journal.Refused
-	journal.QueueRefusedToday(s.Batch, d.Partner.ID, quarantineRows, func(r journal.Refused) { kept = r })
+	journal.QueueRefusedToday(s.Batch, d.Partner.ID, limit.rows(), func(r journal.Refused) { kept = r })
 	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("lock the quota of rejected deliveries for partner %s: %w", d.Partner.ID, err)
 	}
 	s.Point(ctx, "refuse")
-	if kept.Rows >= quarantineRows {
-		g.quarantine.fill(d.Partner.ID, kept.Day)
+	if g.quarantine.note(d.Partner.ID, kept); kept.Rows >= limit.rows() {
 		return d.beyondQuarantine()
 	}
 	row := in.refusedRow()
 	if d.Payload != nil {
-		if body, ok := d.Payload.InMemory(); ok && kept.Bytes+row.Bytes <= quarantineBytes {
+		if body, ok := d.Payload.InMemory(); ok && kept.Bytes+row.Bytes <= limit.bytes() {
 			row.Payload, row.PayloadIn = &in.payloadID, &row.Month
 			journal.QueuePayload(s.Batch, d.Partner.ID, in.payloadID, row.Month, body)
 			if err := journal.QueueEvidence(s.Batch, []*journal.Evidence{{Partner: d.Partner.ID, Payload: in.payloadID, Month: row.Month, Exhibits: d.Evidence}}); err != nil {
@@ -80,17 +104,29 @@ func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 	return d.Fault
 }
 
-// quarantineIsFull checks the daily limit without a lock, consulting the local cache first.
-func (g *Gateway) quarantineIsFull(ctx context.Context, in *deliveryState) (bool, error) {
-	if g.quarantine.isFull(in.Partner.ID, in.now) {
-		return true, nil
+// quotaOf returns the quota, up to most, within which a delivery is journalled, or 0 if that is used up. It takes no lock, and
+// consults the local cache first.
+func (g *Gateway) quotaOf(ctx context.Context, in *deliveryState, most quota) (quota, error) {
+	if g.quarantine.isFull(in.Partner.ID, most, in.now) {
+		return 0, nil
 	}
-	kept, err := journal.RefusedToday(ctx, g.Pool, in.Partner.ID, quarantineRows)
-	if err != nil || kept.Rows < quarantineRows {
-		return false, err
+	kept, err := journal.RefusedToday(ctx, g.Pool, in.Partner.ID, most.rows())
+	if err != nil {
+		return 0, err
 	}
-	g.quarantine.fill(in.Partner.ID, kept.Day)
-	return true, nil
+	g.quarantine.note(in.Partner.ID, kept)
+	needsReserve := kept.Rows >= commonQuota.rows() || kept.Bytes+in.refusedRow().Bytes > commonQuota.bytes()
+	if most == signedQuota && needsReserve {
+		if retry, err := journal.WasRefusedToday(ctx, g.Pool, in.Partner.ID, in.TransportID, in.claimedSigner()); err != nil {
+			return 0, err
+		} else if retry {
+			most = commonQuota
+		}
+	}
+	if kept.Rows >= most.rows() {
+		return 0, nil
+	}
+	return most, nil
 }
 
 // refusedRow returns the journal row of a delivery that could not be opened.
@@ -109,29 +145,34 @@ func (in *deliveryState) refusedRow() *journal.Delivery {
 // The zero value is ready to use.
 type quarantine struct {
 	mu   sync.Mutex
-	full map[string]time.Time // the day in database time, by partner; bounded by the number of partners
+	full map[string]journal.Refused // by partner; bounded by the number of partners
 }
 
-func (q *quarantine) fill(partner string, day time.Time) {
+func (q *quarantine) note(partner string, kept journal.Refused) {
+	if kept.Rows < commonQuota.rows() {
+		return
+	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.full == nil {
-		q.full = map[string]time.Time{}
+		q.full = map[string]journal.Refused{}
 	}
-	q.full[partner] = day
+	if known := q.full[partner]; !known.Day.Equal(kept.Day) || known.Rows < kept.Rows {
+		q.full[partner] = kept
+	}
 }
 
-func (q *quarantine) isFull(partner string, now time.Time) bool {
+func (q *quarantine) isFull(partner string, limit quota, now time.Time) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	day, ok := q.full[partner]
-	return ok && now.UTC().Truncate(24*time.Hour).Equal(day)
+	kept := q.full[partner]
+	return kept.Rows >= limit.rows() && now.UTC().Truncate(24*time.Hour).Equal(kept.Day)
 }
 
 // QuarantineFull reports whether this process has stopped storing the partner's unverifiable deliveries for the rest
-// of the day.
+// of the day, apart from the first attempts of signed messages.
 func (g *Gateway) QuarantineFull(partner string) bool {
-	return g.quarantine.isFull(partner, g.Now())
+	return g.quarantine.isFull(partner, commonQuota, g.Now())
 }
 
 // beyondQuarantine returns the fault of a delivery over the daily limit, and cancels its asynchronous MDN.

@@ -76,11 +76,11 @@ func (h *Handler) body(w http.ResponseWriter, r *http.Request, wants digests) (*
 	_, trailer := r.Trailer["Content-Digest"]
 	if trailer || wants.sha512 != nil {
 		b.sum512 = sha512.New()
-		b.wire.Hashes = append(b.wire.Hashes, b.sum512)
+		b.wire.Copies = append(b.wire.Copies, b.sum512)
 	}
 	if b.gzipped && (trailer || wants.sha256 != nil) {
 		b.sum256 = sha256.New()
-		b.wire.Hashes = append(b.wire.Hashes, b.sum256)
+		b.wire.Copies = append(b.wire.Copies, b.sum256)
 	}
 	if b.gzipped {
 		b.from = unzip{&wire.Unzip{From: b.wire, Ratio: b.limits.MaxRatio}}

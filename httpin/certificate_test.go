@@ -166,8 +166,9 @@ func TestForgedCertificateHeader(t *testing.T) {
 		t.Run(reason+": journalled under the partner whose name was used", func(t *testing.T) {
 			got := in.journalledBy(t, journalled, 1)
 			want := []*gateway.Delivery{{Transport: "http", Partner: in.Partner("acme"), Received: in.Now(), Remote: "203.0.113.5",
-				Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason}}}
-			diff := cmp.Diff(want, got, cmpopts.IgnoreFields(gateway.Rejection{}, "Detail"), cmpopts.IgnoreUnexported(gateway.Rejection{}))
+				Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason}, Diagnosis: &gateway.Diagnosis{Cause: reason}}}
+			diff := cmp.Diff(want, got, cmpopts.IgnoreFields(gateway.Rejection{}, "Detail"), cmpopts.IgnoreFields(gateway.Diagnosis{}, "Detail"),
+				cmpopts.IgnoreUnexported(gateway.Rejection{}))
 			if diff != "" || got[0].Fault.Detail == "" {
 				t.Error(diff)
 			}

@@ -1,7 +1,6 @@
 package httpin
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"mime"
@@ -90,8 +89,8 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	if err != nil {
 		return o, err
 	}
-	o.head = &head{Hash: sha256.New()}
-	body.wire.Hashes = append(body.wire.Hashes, o.head)
+	o.head = &head{}
+	body.wire.Copies = append(body.wire.Copies, o.head)
 	o.spooled, err = body.take(h.Spool, p)
 	if err != nil {
 		return o, err

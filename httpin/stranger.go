@@ -30,7 +30,8 @@ func (h *Handler) journalAuthFailure(r *http.Request, line *gateway.Line) {
 	var rejection *gateway.Rejection
 	_, err := h.Receive(context.WithoutCancel(r.Context()), &gateway.Delivery{
 		Transport: Transport, Partner: p, TransportID: line.MessageID, Received: h.now(), Remote: line.Remote,
-		Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason, Detail: journalDetails[reason]},
+		Fault:     &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason, Detail: journalDetails[reason]},
+		Diagnosis: &gateway.Diagnosis{Cause: reason, Detail: journalDetails[reason]},
 	})
 	if err != nil && !errors.As(err, &rejection) {
 		h.log().WarnContext(r.Context(), "failed to record an authentication failure in the journal", "claimed", p.ID, "reason", reason, "error", err)

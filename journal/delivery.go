@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/msgtype"
@@ -177,6 +178,26 @@ func RefusedToday(ctx context.Context, q interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
 }, partner string, most int) (Refused, error) {
 	return scanRefused(q.QueryRow(ctx, countRefusedToday, partner, most))
+}
+
+// RejectedToday is like RefusedToday, but omits the deliveries that failed verification, which anyone can send.
+func RejectedToday(ctx context.Context, pool *pgxpool.Pool, partner string, most int) (Refused, error) {
+	return scanRefused(pool.QueryRow(ctx, `
+		select (now() at time zone 'utc')::date, count(*), coalesce(sum(r.bytes) filter (where r.payload_id is not null), 0)
+		from (select * from (select bytes, payload_id, verdict`+refusedToday+` offset 0) d where verdict <> 'refused' limit $2) r`,
+		partner, most))
+}
+
+// WasRefusedToday reports whether a request with this transport ID and signer is among those that RefusedToday counts. signer is
+// the certificate in its diagnosis, or else the label of the partner's.
+func WasRefusedToday(ctx context.Context, pool *pgxpool.Pool, partner, transportID, signer string) (found bool, err error) {
+	if err := pool.QueryRow(ctx, `
+		select exists (select from (select transport_id, signer, diagnosis`+refusedToday+` offset 0) r
+			where transport_id = $2 and coalesce(diagnosis ->> 'signer', signer) = $3)`,
+		partner, transportID, signer).Scan(&found); err != nil {
+		return false, fmt.Errorf("look for an earlier refusal: %w", err)
+	}
+	return found, nil
 }
 
 // QueueRefusedToday is like RefusedToday, but for a transaction that is about to record a refused delivery. It

@@ -2019,7 +2019,12 @@ CREATE TABLE public.refusal (
     first_at timestamp with time zone NOT NULL,
     last_at timestamp with time zone NOT NULL,
     remote text NOT NULL,
-    diagnosis jsonb NOT NULL
+    diagnosis jsonb NOT NULL,
+    length bigint DEFAULT '-1'::integer NOT NULL,
+    start_length integer DEFAULT 0 NOT NULL,
+    start_sha256 bytea,
+    compared_until timestamp with time zone,
+    repeated boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.report_count (

@@ -6,7 +6,6 @@ package wire
 import (
 	"errors"
 	"fmt"
-	"hash"
 	"io"
 	"math"
 	"net/http"
@@ -35,7 +34,7 @@ type Body struct {
 	From   io.Reader
 	Limit  int64         // size in bytes beyond which Read returns ErrLarge
 	Pace   time.Duration // timeout for each PaceBytes; NewBody defaults it to DefaultPace
-	Hashes []hash.Hash   // all bytes read are written to these hashes
+	Copies []io.Writer   // receive all bytes read, and must not fail
 	// Whole applies a single timeout to everything read until Paced is called. It is intended for clients that have not
 	// yet been identified.
 	Whole bool
@@ -129,8 +128,8 @@ func (b *Body) Read(p []byte) (int, error) {
 	}
 	n, err := b.From.Read(p[:min(int64(len(p)), b.due-b.read)])
 	b.read += int64(n)
-	for _, h := range b.Hashes {
-		h.Write(p[:n])
+	for _, w := range b.Copies {
+		_, _ = w.Write(p[:n]) // see Copies
 	}
 	if err == io.EOF {
 		b.end()

@@ -54,14 +54,55 @@ type QueueProblem struct {
 	// The decision that usually fits all items, if there is one. It is process_as_new for a number that several suppliers share
 	Suggested string `json:"suggested_decision,omitempty"`
 
-	// The number of refused AS2 and AS4 requests that were too large to keep, and which the partner must therefore resend
+	// The number of refused AS2 and AS4 messages that are not stored, and which the partner must therefore resend
 	UnstoredCount int               `json:"unstored_count,omitempty"`
 	Unstored      []UnstoredRequest `json:"unstored,omitempty"` // Up to 100 of them
+
+	// The refused messages, by address and signer. Up to 20 senders are listed, and only in the row that the parameter problem selects
+	Senders []RefusedSender `json:"senders,omitempty"`
+	Resume  string          `json:"resume_partner,omitempty"` // The paused partner whose messages are refused
+	// Whether a further certificate of the partner may remove the cause
+	NeedsCertificate bool `json:"needs_certificate,omitempty"`
+}
+
+// UnlistedRequests returns the number of refused messages that Senders omits.
+func (p *QueueProblem) UnlistedRequests() int {
+	n := p.Count
+	for _, sender := range p.Senders {
+		for _, r := range sender.Requests {
+			n -= r.Count
+		}
+	}
+	return n
+}
+
+// RefusedSender is the refused messages of a row that have one address and signer.
+type RefusedSender struct {
+	// The client's address, or the source. Absent for the requests that were only counted
+	Remote string `json:"remote,omitempty"`
+	// The certificate that the signatures name. It may be unverified, and is then shown only to users who may see payloads
+	Signer   string           `json:"signer,omitempty"`
+	Count    int              `json:"count"`
+	First    time.Time        `json:"first_at"`
+	Last     time.Time        `json:"last_at"`
+	Requests []RefusedRequest `json:"requests"` // The oldest 1,000
+}
+
+// RefusedRequest is a refused message that has not arrived.
+type RefusedRequest struct {
+	TransportID string    `json:"transport_id,omitempty"` // Contains the message ID that the request states
+	Count       int       `json:"count"`                  // More than 1 for a day's requests beyond the limit, which are only counted
+	Bytes       int64     `json:"bytes,omitempty"`
+	First       time.Time `json:"first_at"`
+	Last        time.Time `json:"last_at"`
+	Stored      bool      `json:"stored"`               // Whether it can be re-evaluated. Otherwise the partner must resend it
+	Delivery    uuid.UUID `json:"delivery_id,omitzero"` // Its journal entry, if it has one
+	Page        string    `json:"console_path,omitempty"`
 }
 
 // UnstoredRequest is a refused request whose content was not kept.
 type UnstoredRequest struct {
-	Delivery    uuid.UUID `json:"delivery_id"`
+	Delivery    uuid.UUID `json:"delivery_id"`            // All zeros if it has no journal entry
 	TransportID string    `json:"transport_id,omitempty"` // Contains the message ID that the request states
 	Received    time.Time `json:"received_at"`
 }

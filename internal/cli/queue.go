@@ -97,7 +97,7 @@ func (c *queueList) Run(a *app) error {
 		}
 		if p := items[i-1].Problem; p != nil {
 			for _, r := range p.Unstored {
-				fmt.Fprintf(&out, "    not kept: %s, received %s\n", display.Printable(cmp.Or(r.TransportID, r.Delivery.String())),
+				fmt.Fprintf(&out, "    not kept: %s, received %s\n", display.Printable(cmp.Or(r.TransportID, "no ID")),
 					display.Time(r.Received))
 			}
 		}
@@ -110,6 +110,9 @@ func (c *queueList) Run(a *app) error {
 	}
 	if notes.Len() > 0 {
 		a.progress("%s", strings.TrimSpace(notes.String()))
+	}
+	if c.Problem != "" {
+		return c.printRefusedRequests(a)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -29,7 +30,7 @@ func TestUnknownSendersAreMatchedToPartners(t *testing.T) {
 	refuse := func(transport, from, to string, when time.Time) api.FailureList {
 		r.resetRefusals()
 		r.Services.Receiving.Count(&gateway.Line{Transport: transport, Partner: gateway.UnknownPartner, Remote: "192.0.2.7",
-			Reason: "unknown-sender", Diagnosis: &gateway.Diagnosis{From: from, To: to}}, when)
+			Reason: "unknown-sender", Diagnosis: &gateway.Diagnosis{From: from, To: to}, Request: refusals.Request{HasContent: true}}, when)
 		var list api.FailureList
 		r.Get(accounts.Admin, "/failures?kind=unknown_sender", &list)
 		return list
@@ -60,8 +61,8 @@ func TestUnknownSendersAreMatchedToPartners(t *testing.T) {
 	if err := r.Directory.Reload(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if list := refuse("as2", "DUNE-AS2", "NORTH", time.Now()); len(list.Items) != 1 || list.Items[0].Diagnosis.Cause != "paused" {
-		t.Errorf("paused partner: %+v", list)
+	if list := refuse("as2", "DUNE-AS2", "NORTH", time.Now()); len(list.Items) != 0 {
+		t.Errorf("an unauthenticated request in the name of a paused partner is listed: %+v", list)
 	}
 }
 
@@ -70,8 +71,9 @@ func TestRefusedRequestsAreReportedUntilADeliverySucceeds(t *testing.T) {
 	r := newRig(t)
 	r.resetRefusals()
 	const claimedFrom, unknownFrom = "192.0.2.7", "192.0.2.8"
-	for _, l := range []gateway.Line{{Claimed: "acme", Remote: claimedFrom}, {Claimed: "acme", Remote: claimedFrom}, {Remote: unknownFrom}} {
+	for i, l := range []gateway.Line{{Claimed: "acme", Remote: claimedFrom}, {Claimed: "acme", Remote: claimedFrom}, {Remote: unknownFrom}} {
 		l.Transport, l.Partner, l.Reason = "http", gateway.UnknownPartner, "unauthenticated"
+		l.Request = refusals.Request{HasContent: true, Digests: refusals.Digests([]byte{byte(i)})}
 		r.Services.Receiving.Count(&l, time.Now().Add(-time.Minute))
 	}
 	var before, after api.FailureList

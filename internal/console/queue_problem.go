@@ -53,6 +53,19 @@ func (p problemView) Decisions() []string {
 	return []string{string(gateway.Replace), string(gateway.KeepOriginal), string(gateway.RejectAndNotify)}
 }
 
+// Causes returns the row's diagnoses. If the page lists the senders, it has each cause once, and leaves the signers to that list.
+func (p problemView) Causes() (causes []api.Diagnosis) {
+	if p.Row.Problem.Senders == nil {
+		return p.Row.Diagnoses
+	}
+	for _, d := range p.Row.Diagnoses {
+		if d.Signer = ""; !slices.ContainsFunc(causes, func(c api.Diagnosis) bool { return c.Cause == d.Cause && c.From == d.From }) {
+			causes = append(causes, d)
+		}
+	}
+	return causes
+}
+
 // Approves reports whether the action is the approval of proposals.
 func (p problemView) Approves() bool { return p.Asked.Decision == api.ActionApprove }
 

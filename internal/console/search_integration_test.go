@@ -27,7 +27,7 @@ func TestOneSearchFindsReceivedHeldAndSentDocuments(t *testing.T) {
 	r.Submit("2", webtest.BareInvoice("BE-554490", "20.00"))
 	found := func(text string) string {
 		page := r.pageAs(accounts.Operator, link("/search", "q", text))
-		return captured(`(?:id="found-|class="clip[^"]*-number"[^>]*>|data-limit=")([\w-]+)`, page)
+		return captured(`(?:id="found-|class="clip[^"]*-number"[^>]*>|data-number>|data-limit=")([\w-]+)`, page)
 	}
 	check := func() {
 		t.Helper()

@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/server/partitions"
@@ -167,7 +166,6 @@ func (s *Server) runDailyMaintenance(ctx context.Context) {
 		report("failed to prune completed outbound tasks", err)
 		_, err = outbox.Subscriptions{Pool: pool}.ForgetAttempts(ctx)
 		report("failed to prune the event delivery log", err)
-		report("failed to prune refused requests", refusals.Store{Pool: pool}.Prune(ctx))
 		report("failed to prune rejected records and source status entries", store.Store{Pool: pool}.Prune(ctx))
 	})
 }

@@ -32,7 +32,9 @@ type renewal struct {
 	transport string
 	peer      channelRig
 	keys      map[string]*keys.Key
-	as2Send   string // further settings of our as2.send
+	as2Send   string            // further settings of our as2.send
+	more      string            // further settings of our partner
+	wire      http.RoundTripper // replaces that of the partner's client
 }
 
 func onBothTransports(t *testing.T, test func(*testing.T, *renewal)) {
@@ -80,8 +82,8 @@ func (r *renewal) certificate(label, more string) string {
 // register makes one certificate of the partner the only one that we know.
 func (r *renewal) register(label, more string) {
 	r.ours().apply(fmt.Sprintf("kind: Partner\nid: acme\norganisation: north\nidentifiers: [{qualifier: \"14\", id: %q}]\nacknowledge_by: none\n"+
-		"send: {by: %s, expect_acknowledgement: never}\ncertificates: [%s]\n%s\n",
-		acmeGLN, r.transport, r.certificate(label, more), r.settings(r.peer.Access.Ingress, "NORTH", "ACME", "ours", r.as2Send)))
+		"send: {by: %s, expect_acknowledgement: never}\ncertificates: [%s]\n%s\n%s\n",
+		acmeGLN, r.transport, r.certificate(label, more), r.settings(r.peer.Access.Ingress, "NORTH", "ACME", "ours", r.as2Send), r.more))
 }
 
 // signWith makes the partner sign its messages and receipts with a key.
@@ -96,6 +98,9 @@ func (r *renewal) push(id, text string) bool {
 	r.t.Helper()
 	ctx, p, client := r.t.Context(), r.peer.Admin.directory.Partner("buyer"), r.peer.partnerClient(time.Minute)
 	defer client.CloseIdleConnections()
+	if r.wire != nil {
+		client = &http.Client{Transport: r.wire}
+	}
 	if r.transport == "as2" {
 		sent, err := r.peer.keyring().AS2Sender(client).Send(ctx, p, as2.Outgoing{MessageID: id, Type: "application/EDIFACT", Content: []byte(text)})
 		if sent == nil {

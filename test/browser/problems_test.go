@@ -130,7 +130,7 @@ func problemsTour(t *testing.T) {
 		{"unknown recipient", "#resolve button"}, {"sender gale", "#resolve button"}, {"Counter reset", "#resolve button"},
 		{"Reformatted", "#resolve button"}, {"Regenerated", "#resolve button"}, {"FTX+REG", "[data-decision=replace]", "#resolve button"},
 		{"Proposal", "#resolve button"},
-		{"The connection works again", "#dismiss button", "#confirm-dismissal button"}, // the partner has resent under new message IDs
+		{"Signature not verified", "#dismiss button", "#confirm-dismissal button"}, // the partner has resent under new message IDs
 	} {
 		b := b
 		if flood[0] == "Proposal" {

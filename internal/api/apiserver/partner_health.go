@@ -14,21 +14,31 @@ import (
 // withHealth asks for PartnerHealth, which costs a look into each partner's journal.
 var withHealth = Parameter{"with", Text, []string{"health"}, "Include connection health"}
 
-// healthOf reads it; standings are those of all partners.
-func (c *call) healthOf(p *partners.Partner, standings []habits.Standing) (*api.PartnerHealth, error) {
+// healthOf reads it; standings are those of all partners, and refused has the open refusals of p.
+func (c *call) healthOf(p *partners.Partner, standings []habits.Standing, refused []status.OpenRefusal) (*api.PartnerHealth, error) {
 	last, err := c.api.Journal.List(c.ctx(), journal.Filter{Partners: []string{p.ID}, Limit: 1})
 	if err != nil {
 		return nil, err
 	}
-	h := &api.PartnerHealth{TurnedAway: c.status().TurnedAway(p.ID)}
+	h := &api.PartnerHealth{}
 	if len(last) > 0 {
 		h.Last = &last[0].Received
 		if h.Failing, err = c.isStillNotAccepted(last[0]); err != nil {
 			return nil, err
 		}
 	}
-	if len(h.TurnedAway) > 0 && h.TurnedAway[0].Last.After(orZero(h.Last)) {
-		h.Failing = true
+	for _, r := range refused {
+		h.Failing = h.Failing || r.Failing
+		if !r.Journalled {
+			h.TurnedAway = append(h.TurnedAway, r.TurnedAway)
+		}
+	}
+	if h.Last == nil { // while a connection is set up, an empty test request also helps
+		for _, a := range c.status().TurnedAway(p.ID) {
+			if !slices.ContainsFunc(refused, func(r status.OpenRefusal) bool { return r.Transport == a.Transport }) {
+				h.TurnedAway = append(h.TurnedAway, a)
+			}
+		}
 	}
 	if i := slices.IndexFunc(standings, func(s habits.Standing) bool { return s.Partner == p.ID }); i >= 0 {
 		h.Silent, h.Gaps = standings[i].Silent, standings[i].Gaps
@@ -41,9 +51,10 @@ func (c *call) healthOf(p *partners.Partner, standings []habits.Standing) (*api.
 	return h, nil
 }
 
-// isStillNotAccepted reports whether a delivery failed, and no re-evaluation has accepted it since.
+// isStillNotAccepted reports whether a delivery was rejected, and no re-evaluation has accepted it since. The work queue judges
+// those that failed verification.
 func (c *call) isStillNotAccepted(d *journal.Delivery) (bool, error) {
-	if !status.NotAccepted(d) {
+	if !status.NotAccepted(d) || d.Verdict == "refused" {
 		return false, nil
 	}
 	lines := []api.JournalEntry{status.EntryOf(d)}
@@ -68,9 +79,17 @@ func (c *call) addHealth(items []api.PartnerItem) error {
 	if err != nil {
 		return err
 	}
+	only := ""
+	if len(items) == 1 {
+		only = items[0].ID
+	}
+	refused, err := c.api.queue.Refusals(c.ctx(), c.who, only)
+	if err != nil {
+		return err
+	}
 	for i, item := range items {
 		p := shown[item.ID]
-		if items[i].Health, err = c.healthOf(p, standings); err != nil {
+		if items[i].Health, err = c.healthOf(p, standings, refused[p.ID]); err != nil {
 			return err
 		}
 		if worst, open := found.Worst[p.ID]; open {

@@ -70,7 +70,11 @@ func (c *call) checklist() (*partners.Partner, *api.Checklist, error) {
 }
 
 func (c *call) checklistOf(p *partners.Partner) (*api.Checklist, error) {
-	list, err := c.status().Checklist(c.ctx(), p)
+	refused, err := c.api.queue.Refusals(c.ctx(), c.who, p.ID)
+	if err != nil {
+		return nil, err
+	}
+	list, err := c.status().Checklist(c.ctx(), p, refused[p.ID])
 	if err == nil {
 		list.Unmarked, err = c.api.queue.Unmarked(c.ctx(), p.ID)
 	}

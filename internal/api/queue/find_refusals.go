@@ -13,7 +13,6 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/journal"
 )
@@ -22,7 +21,7 @@ import (
 const refused = "refused"
 
 // refusalsPerRound exceeds what the daily quota lets one partner have in the window, so forged requests hide no genuine one.
-const refusalsPerRound = 8*1000 + 1
+const refusalsPerRound = 8*2000 + 1
 
 // findRefusals finds the requests in a partner's name that failed verification or authentication. Their reason is the one
 // that the sender was given, because the recorded cause is not for every user.
@@ -33,13 +32,14 @@ func findRefusals(ctx context.Context, s *Search) error {
 	}
 	byConnection := map[[2]string][]*journal.Delivery{}
 	for _, d := range rows {
-		if d.Transport == "http" && d.TransportID != "" && strings.Contains(d.Outcome, "certificate") {
-			continue // findTurnedAway counts it, and has its digest
+		if isAlsoTurnedAway(d) || isEmptyProbe(d) {
+			continue
 		}
 		connection := [2]string{d.Partner, d.Transport}
 		byConnection[connection] = append(byConnection[connection], d)
 	}
 	byItem, stopping := map[string][]*journal.Delivery{}, map[*journal.Delivery]bool{}
+	counted := map[transportID]bool{} // a retry beyond the daily quota is also among the requests without a journal row
 	for connection, refusals := range byConnection {
 		latest, err := s.Journal.List(ctx, journal.Filter{Partners: connection[:1], Transport: connection[1],
 			After: refusals[len(refusals)-1].Received, Limit: 2*len(refusals) + latestRows})
@@ -59,6 +59,7 @@ func findRefusals(ctx context.Context, s *Search) error {
 			}
 		}
 		for _, d := range open {
+			counted[transportID{d.Partner, d.TransportID}] = d.TransportID != "" && (d.Transport == "as2" || d.Transport == "as4")
 			id := api.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay())
 			byItem[id] = append(byItem[id], d)
 			stopping[d] = len(verified) == 0 || verified[0].Received.Before(d.Received)
@@ -67,8 +68,17 @@ func findRefusals(ctx context.Context, s *Search) error {
 	for _, id := range slices.Sorted(maps.Keys(byItem)) {
 		s.addRefusals(id, byItem[id], stopping)
 	}
-	return s.findTurnedAway(ctx)
+	return s.findTurnedAway(ctx, counted)
 }
+
+// isAlsoTurnedAway reports whether findTurnedAway counts the request of a journal row, with its digest. That is so for a failed
+// client certificate, unless release 0.9 has refused it without a transport ID; that release recorded no diagnosis.
+func isAlsoTurnedAway(d *journal.Delivery) bool {
+	return d.Transport == "http" && strings.Contains(d.Outcome, "certificate") && (d.TransportID != "" || d.Diagnosis != nil)
+}
+
+// isEmptyProbe reports whether a request had no content, and no signature of the partner shows that it should have had some.
+func isEmptyProbe(d *journal.Delivery) bool { return d.Outcome == "empty" && d.Signer == "" }
 
 // refusedRows returns the refusals in the window and the older ones that were still open, newest first.
 func (s *Search) refusedRows(ctx context.Context) ([]*journal.Delivery, error) {
@@ -90,22 +100,38 @@ func (s *Search) refusedRows(ctx context.Context) ([]*journal.Delivery, error) {
 	return rows, err
 }
 
-// notResent returns the latest attempt of each refused message that is not among the later verified deliveries. All three
-// lists are ordered newest first.
+// notResent returns one attempt of each refused message that is not among the later verified deliveries: the latest of those
+// with the most evidence. All three lists are ordered newest first.
 //
 // Refused content cannot be compared, so only its transport ID shows that a message has been resent.
 func notResent(refusals, verified []*journal.Delivery) (open []*journal.Delivery) {
-	resent, seen := map[string]time.Time{}, map[string]bool{}
+	resent, best := map[string]time.Time{}, map[string]*journal.Delivery{}
 	for _, d := range verified {
 		resent[d.TransportID] = later(resent[d.TransportID], d.Received)
 	}
 	for _, d := range refusals {
-		if id := d.TransportID; d.Rule != journal.Reauthenticated && (id == "" || !seen[id] && resent[id].Before(d.Received)) {
+		if other := best[d.TransportID]; other == nil || evidenceIn(d) > evidenceIn(other) {
+			best[d.TransportID] = d
+		}
+	}
+	for _, d := range refusals {
+		if id := d.TransportID; d.Rule != journal.Reauthenticated && (id == "" || best[id] == d && resent[id].Before(d.Received)) {
 			open = append(open, d)
 		}
-		seen[d.TransportID] = true
 	}
 	return open
+}
+
+// evidenceIn ranks the attempts of a message, so that neither an unsigned request under its ID nor a retry that was not stored
+// takes the place of a signed and stored one.
+func evidenceIn(d *journal.Delivery) (rank int) {
+	if d.Signer != "" || orZero(d.Diagnosis).Signer != "" {
+		rank += 2
+	}
+	if d.Payload != nil {
+		rank++
+	}
+	return rank
 }
 
 // forgetReusedIDs clears the transport IDs that were in use before their refusal, or that several refused payloads have. An
@@ -162,14 +188,16 @@ func (s *Search) addRefusals(id string, list []*journal.Delivery, stopping map[*
 		Risk: "medium", Partner: latest.Partner, Since: list[len(list)-1].Received, Page: api.DeliveryPage(status.EntryOf(latest))}}
 	for _, d := range list {
 		item.occurrences = append(item.occurrences, occurrence{d.Received, 1})
+		item.requests = append(item.requests, s.requestOfDelivery(d))
+		item.Diagnoses = addDiagnosis(item.Diagnoses, *s.DiagnoseRefusal(d))
 		s.keepRow(&item, d.ID.String(), d.Received, d, gateway.InterchangeReceipt{})
 	}
-	describeRefusal(&item, latest.Outcome)
+	item.Reason = latest.Outcome
+	item.words = causeInWords(latest.Outcome)
+	item.list = api.WithQuery("/messages", "partner", item.Partner, "verdict", refused)
 	item.Stops = stopping[latest] && orZero(s.partners[latest.Partner]).Active
-	if !stopping[latest] {
-		item.title = "queue.row.not_resent"
-		item.Summary = locale.Count(item.title, item.Count, item.words)
-	}
+	item.refusal = &status.OpenRefusal{Diagnosed: s.DiagnoseRefusal(latest), Failing: stopping[latest], Journalled: true,
+		TurnedAway: gateway.TurnedAway{Transport: latest.Transport, Reason: latest.Outcome, Count: int64(item.Count), Last: latest.Received}}
 	for _, d := range list[:min(len(list), maxFailures)] {
 		entry := status.EntryOf(d)
 		entry.Diagnosed = s.DiagnoseRefusal(d)
@@ -179,12 +207,6 @@ func (s *Search) addRefusals(id string, list []*journal.Delivery, stopping map[*
 		item.Failures = append(item.Failures, asFailingPartner(item.Failures[0]))
 	}
 	s.offerReevaluation(&item, list)
+	describeRefusals(&item)
 	s.Add(item)
-}
-
-func describeRefusal(item *Item, reason string) {
-	item.Reason = reason
-	item.Summary = status.DiagnosisOf(&journal.Diagnosis{Cause: reason}).Summary
-	item.words = item.Summary
-	item.list = api.WithQuery("/messages", "partner", item.Partner, "verdict", refused)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection"
@@ -47,6 +48,11 @@ type Item struct {
 	list   string // the page on which all members can be dealt with, if there is one
 	remote string // the origin of the latest refused request or record
 	local  bool   // only this process knows it
+
+	// Of an item about refused requests.
+	requests []request
+	refusal  *status.OpenRefusal
+	resume   string // the paused partner that is their cause
 
 	occurrences []occurrence       // the parts of Count, if a dismissal can cover some of them
 	tests       []missing.Document // the test documents that it counts

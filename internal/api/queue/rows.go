@@ -49,6 +49,7 @@ func (rows rowSet) add(item Item) {
 	r.Count += item.Count
 	r.documents += item.documents
 	r.Refused = append(r.Refused, item.Refused...)
+	r.requests = append(r.requests, item.requests...)
 	r.Since = earlier(r.Since, item.Since)
 	r.Expires = earlier(r.Expires, item.Expires)
 	r.Last = later(r.Last, later(item.Since, item.Last))
@@ -74,9 +75,11 @@ func (rows rowSet) add(item Item) {
 	}
 }
 
-// addDiagnosis keeps the first example of each cause and sender.
+// addDiagnosis keeps the first example of each cause, sender and signer.
 func addDiagnosis(list []api.Diagnosis, d api.Diagnosis) []api.Diagnosis {
-	known := slices.ContainsFunc(list, func(x api.Diagnosis) bool { return x.Cause == d.Cause && x.From == d.From })
+	known := slices.ContainsFunc(list, func(x api.Diagnosis) bool {
+		return x.Cause == d.Cause && x.From == d.From && x.Signer == d.Signer
+	})
 	if known || len(list) == maxDiagnoses {
 		return list
 	}
@@ -113,9 +116,8 @@ func (r *row) item() Item {
 	item.Problem = &api.QueueProblem{Count: item.Count, Partners: len(r.partners), First: item.Since, Last: item.Last.UTC(),
 		Action: lead.Action(), Page: lead.list, Suggested: string(lead.suggested),
 		Ends: locale.Say("queue.ends." + cmp.Or(r.ends, lead.kind.Ends))}
-	if r.Refused != nil { // the lead may have left no journal row
-		item.Problem.Action = api.ActionReevaluate
-		nameUnstored(&item, r.Refused)
+	if r.requests != nil {
+		r.addRefusals(&item)
 	}
 	if lead.Action() == api.ActionResolve {
 		item.Cause = lead.Reason
@@ -238,9 +240,10 @@ func (q *Queue) List(ctx context.Context, f Filter) (Listing, error) {
 	for id, r := range rows {
 		item := r.item()
 		if id == f.Problem {
+			item.Problem.Senders = sendersOf(r.requests)
 			l.Row = new(item)
 		}
-		if item.Count == 1 && !r.lead.HasStoredEvidence() { // only its row offers that action
+		if item.Count == 1 && !r.lead.HasStoredEvidence() && r.requests == nil { // only a row offers that action, or lists requests
 			item = r.lead
 		}
 		l.countRow(item, r.lead)

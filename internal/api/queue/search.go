@@ -86,6 +86,7 @@ type Search struct {
 	partners map[string]*partners.Partner
 	sources  *[]*source.Source
 	latest   map[string][]*journal.Delivery
+	pauses   map[string]Pause
 }
 
 // part is the items of one kind and partner. Without a partner, it is all of that kind.
@@ -95,7 +96,7 @@ type part struct{ kind, partner string }
 func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *Search, err error) {
 	s = &Search{Reader: status.Reader{Services: q.services, Who: scope.Who}, queue: q, scope: scope, visit: visit,
 		added: map[string]bool{}, dismissed: map[string]bool{}, proposed: map[string]bool{}, read: map[missing.Ref][]byte{},
-		incomplete: map[part]bool{}, latest: map[string][]*journal.Delivery{}}
+		incomplete: map[part]bool{}, latest: map[string][]*journal.Delivery{}, pauses: map[string]Pause{}}
 	if s.cursor, err = q.records().Cursor(ctx); err != nil {
 		return nil, err
 	}

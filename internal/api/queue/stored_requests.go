@@ -12,9 +12,6 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// maxUnstored limits the requests that a row names as not stored.
-const maxUnstored = 100
-
 // offerReevaluation gives an item of refused requests its action, if they are signed by their transport.
 func (s *Search) offerReevaluation(item *Item, list []*journal.Delivery) {
 	for _, d := range list {
@@ -79,7 +76,7 @@ func (s *Search) storedRequests(ctx context.Context, p *partners.Partner) ([]*jo
 		}
 		var open []*journal.Delivery
 		for _, d := range page {
-			if !s.canReauthenticate(d) || d.Payload == nil || seen[d.TransportID] {
+			if !s.canReauthenticate(d) || d.Payload == nil || isEmptyProbe(d) || seen[d.TransportID] {
 				continue
 			}
 			seen[d.TransportID] = d.TransportID != ""
@@ -143,20 +140,4 @@ func ByRequest(items []Item) (list []Item) {
 		}
 	}
 	return list
-}
-
-// nameUnstored adds to a row the requests that its action cannot process.
-func nameUnstored(row *Item, refused []*journal.Delivery) {
-	p := row.Problem
-	for _, d := range refused {
-		if d.Payload != nil {
-			continue
-		}
-		if p.UnstoredCount++; len(p.Unstored) < maxUnstored {
-			p.Unstored = append(p.Unstored, api.UnstoredRequest{Delivery: d.ID, TransportID: d.TransportID, Received: d.Received})
-		}
-	}
-	if p.UnstoredCount > 0 {
-		row.Summary += " " + locale.Count("queue.row.unstored", p.UnstoredCount)
-	}
 }

@@ -91,7 +91,17 @@ func findingText(f gateway.Finding) string {
 	return f.Message
 }
 
-// TurnedAway returns the refused requests in a partner's name, with the recorded causes if the user may see them.
+// OpenRefusal is an item of the work queue about a partner's refused requests.
+type OpenRefusal struct {
+	gateway.TurnedAway
+	Diagnosed  *api.Diagnosis // of the latest request
+	Failing    bool           // the partner has not delivered since
+	Journalled bool
+	Paused     string // the partner whose pause is the cause, while that lasts
+}
+
+// TurnedAway returns the requests in a partner's name that this process has refused, with the recorded causes if the user may
+// see them.
 func (r Reader) TurnedAway(partner string) []gateway.TurnedAway {
 	list := r.Receiving.TurnedAway(partner)
 	if !r.Who.SeesPayloads() {

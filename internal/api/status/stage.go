@@ -25,8 +25,8 @@ import (
 // checklist looks for evidence.
 const evidenceRows = 200
 
-// Checklist returns the tests that apply to a partner, with their results.
-func (r Reader) Checklist(ctx context.Context, p *partners.Partner) (*api.Checklist, error) {
+// Checklist returns the tests that apply to a partner, with their results. refused has its open refusals, the latest first.
+func (r Reader) Checklist(ctx context.Context, p *partners.Partner, refused []OpenRefusal) (*api.Checklist, error) {
 	spec, err := r.Partners.Spec(ctx, p.ID)
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func (r Reader) Checklist(ctx context.Context, p *partners.Partner) (*api.Checkl
 		list.NoApprover = len(approvers) == 0
 	}
 	if len(agreed.Receive) > 0 || len(agreed.Send) == 0 {
-		if list.Items, err = r.inboundChecks(ctx, p, agreed.Receive); err != nil {
+		if list.Items, err = r.inboundChecks(ctx, p, agreed.Receive, refused); err != nil {
 			return nil, err
 		}
 	}
@@ -104,12 +104,12 @@ func orAny(types []string) []string {
 	return types
 }
 
-func (r Reader) inboundChecks(ctx context.Context, p *partners.Partner, types []string) ([]api.ChecklistItem, error) {
+func (r Reader) inboundChecks(ctx context.Context, p *partners.Partner, types []string, refused []OpenRefusal) ([]api.ChecklistItem, error) {
 	rows, err := r.Journal.List(ctx, journal.Filter{Partners: []string{p.ID}, Limit: evidenceRows})
 	if err != nil {
 		return nil, err
 	}
-	items := []api.ChecklistItem{r.connectionIn(p, rows)}
+	items := []api.ChecklistItem{connectionIn(p, rows, refused)}
 	for _, name := range orAny(types) {
 		item, err := r.documentIn(ctx, p, name, rows)
 		if err != nil {
@@ -125,7 +125,7 @@ func deliveriesPage(p *partners.Partner) string { return "/messages?partner=" + 
 
 // connectionIn passes once a delivery has been authenticated. If the partner has AS2 or AS4 settings, it must have used
 // them.
-func (r Reader) connectionIn(p *partners.Partner, rows []*journal.Delivery) api.ChecklistItem {
+func connectionIn(p *partners.Partner, rows []*journal.Delivery, refused []OpenRefusal) api.ChecklistItem {
 	c := newCheck("connection_in", "")
 	overAS2, overAS4 := len(p.AS2.Names) > 0, p.AS4 != nil
 	for _, d := range rows {
@@ -135,11 +135,12 @@ func (r Reader) connectionIn(p *partners.Partner, rows []*journal.Delivery) api.
 				locale.Say("stage.passed.connection_in", locale.Word("messages.transport", d.Transport)))
 		}
 	}
-	if i := slices.IndexFunc(rows, func(d *journal.Delivery) bool { return d.Verdict == "refused" }); i >= 0 {
-		c.set(api.CheckFailed, rows[i].Received, deliveriesPage(p), explained(r.diagnoseDelivery(rows[i], gateway.InterchangeReceipt{})))
-	}
-	if away := r.TurnedAway(p.ID); len(away) > 0 && away[0].Last.After(orZero(c.At)) {
-		c.set(api.CheckFailed, away[0].Last, "", explained(r.DiagnoseTurnedAway(away[0])))
+	if len(refused) > 0 {
+		page := ""
+		if refused[0].Journalled {
+			page = deliveriesPage(p)
+		}
+		c.set(api.CheckFailed, refused[0].Last, page, explained(refused[0].Diagnosed))
 	}
 	return c.ChecklistItem
 }

@@ -19,14 +19,19 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// missingDocuments fails for each row of the work queue that has counted missing documents for more than a week.
-func (d *doctor) missingDocuments(ctx context.Context, pool *pgxpool.Pool) {
-	const check = "missing documents"
-	rows, err := queue.New(&backend.Services{
+// workQueue returns a queue that can search the kinds about missing documents.
+func workQueue(pool *pgxpool.Pool) *queue.Queue {
+	return queue.New(&backend.Services{
 		Accounts: &accounts.Store{Pool: pool}, Partners: &partners.Store{Pool: pool}, Journal: journal.Reader{Pool: pool},
 		Inbox: dedup.Inbox{Pool: pool}, Documents: documents.Store{Pool: pool}, Acknowledgements: outbox.Acknowledgements{Pool: pool},
 		Sources: store.Store{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
-	}).Overdue(ctx)
+	})
+}
+
+// missingDocuments fails for each row of the work queue that has counted missing documents for more than a week.
+func (d *doctor) missingDocuments(ctx context.Context, pool *pgxpool.Pool) {
+	const check = "missing documents"
+	rows, err := workQueue(pool).Overdue(ctx)
 	if err != nil {
 		d.Fail(check, "try again", "%v", err)
 	}

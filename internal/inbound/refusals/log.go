@@ -32,9 +32,10 @@ func NewLog(store Store, journalFull func(partner string) bool, bySenderID func(
 	return &Log{store: store, journalFull: journalFull, bySenderID: bySenderID, wake: make(chan struct{}, 1)}
 }
 
-// Add notes one request, which was refused at r.First. If r has no partner, the sender ID of its diagnosis may name one.
+// Add notes one request, which began at r.First and was refused at r.Last. If r has no partner, the sender ID of its
+// diagnosis may name one.
 func (l *Log) Add(r Refusal, request Request) {
-	if l == nil {
+	if l == nil || !request.HasContent {
 		return
 	}
 	if r.Partner == "" && r.Diagnosis.From != "" {
@@ -44,10 +45,10 @@ func (l *Log) Add(r Refusal, request Request) {
 	if r.Partner == "" || request.Journalled && !l.journalFull(r.Partner) {
 		return
 	}
-	r.HasContent = request.HasContent
+	r.HasContent = true
+	r.Start = request.Start
 	r.Digests = request.Digests
 	r.Messages = 1
-	r.Last = r.First
 	r.identify(request.Variant, time.Microsecond)
 	l.keep(&r)
 }

@@ -14,10 +14,10 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// Retention is how long a refusal is stored after its first request, unless its content is missing.
+// Retention is how long a refusal is stored after its first request, unless the work queue counts it.
 const Retention = 30 * 24 * time.Hour
 
-// unauthenticatedLifetime replaces Retention in the work queue for a refusal that anyone could have caused.
+// unauthenticatedLifetime is how long release 0.9 reported a refusal that anyone could have caused.
 const unauthenticatedLifetime = 7 * 24 * time.Hour
 
 // The number of open refusals that are stored individually for each partner.
@@ -28,7 +28,8 @@ const (
 
 // Request is what a transport knows about a refused request, besides its transport ID.
 type Request struct {
-	HasContent bool     // a document may be missing because of the refusal
+	HasContent bool // a document may be missing because of the refusal; otherwise it is not stored
+	Start      Start
 	Digests    [][]byte // see Digests; nil if the payload was not read
 	Variant    string   // tells apart the payloads without digests that may share a transport ID
 	Journalled bool     // the journal records it, unless the partner's daily quota is used up
@@ -50,19 +51,20 @@ type Refusal struct {
 	Authenticated bool
 	Paused        string // the partner whose pause is the reason: this one, or a sender behind it
 	Misaddressed  bool   // the sender ID is the partner's, but the request matched no partner
-	HasContent    bool
+	HasContent    bool   // false only if release 0.9 has stored it
 	TransportID   string
 	Digests       [][]byte
-	Messages      int // 1 if it has a transport ID or digests
+	Messages      int // 1 if its attempts can be recognised
 	First, Last   time.Time
 	Remote        string             // of the latest request
 	Diagnosis     *journal.Diagnosis // likewise
+	Start
 }
 
-func (r *Refusal) identified() bool { return r.TransportID != "" || r.Digests != nil }
+func (r *Refusal) identified() bool { return r.TransportID != "" || r.Digests != nil || r.identifies() }
 
-// Expires returns the time from which r is no longer reported, unless its content is missing.
-func (r *Refusal) Expires() time.Time {
+// FormerExpiry returns the time from which release 0.9 no longer reported r.
+func (r *Refusal) FormerExpiry() time.Time {
 	if r.Authenticated {
 		return r.First.Add(Retention)
 	}
@@ -77,6 +79,8 @@ func (r *Refusal) identify(variant string, period time.Duration) {
 		identity = append(identity, r.Digests)
 	case r.TransportID != "": // others give every payload the same
 		identity = append(identity, r.TransportID, variant)
+	case r.identifies():
+		identity = append(identity, r.Start)
 	default:
 		identity = append(identity, period, r.First.Truncate(period).UnixNano())
 	}
@@ -88,6 +92,7 @@ func (r *Refusal) identify(variant string, period time.Duration) {
 func (r *Refusal) intoDailyCount() {
 	r.TransportID = ""
 	r.Digests = nil
+	r.Start = Start{}
 	r.identify("", 24*time.Hour)
 }
 

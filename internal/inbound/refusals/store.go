@@ -51,12 +51,12 @@ func (s Store) add(ctx context.Context, q quota, list []*Refusal) error {
 		r := set[id]
 		batch.Queue(`
 			insert into refusal as r (partner_id, refusal_id, transport, reason, authenticated, paused_partner, misaddressed,
-				has_content, transport_id, digests, messages, first_at, last_at, remote, diagnosis)
-			values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
+				has_content, transport_id, digests, messages, first_at, last_at, remote, diagnosis, length, start_length, start_sha256)
+			values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $17, $18, $19)
 			on conflict (partner_id, refusal_id) do update
 			set messages = case when $16 then 1 else r.messages + $11 end, last_at = greatest(r.last_at, $13), remote = $14, diagnosis = $15`,
 			r.Partner, r.ID, r.Transport, r.Reason, r.Authenticated, r.Paused, r.Misaddressed, r.HasContent, storable(r.TransportID),
-			r.Digests, r.Messages, r.First, r.Last, storable(r.Remote), r.Diagnosis, r.identified())
+			r.Digests, r.Messages, r.First, r.Last, storable(r.Remote), r.Diagnosis, r.identified(), r.Length, r.StartLength, r.StartSHA256)
 	}
 	if err := s.Pool.SendBatch(ctx, &batch).Close(); err != nil {
 		return fmt.Errorf("store the refusals of partner %s: %w", q.partner, err)
@@ -71,8 +71,8 @@ func storable(text string) string {
 // Stored is a refusal, and the evidence that its content is not missing.
 type Stored struct {
 	Refusal
-	Arrived bool // its payload or transport ID has been received, possibly before the refusal
-	Resent  bool // that has happened after its first request
+	Arrived       bool      // its payload or transport ID has been received, possibly before the refusal; see also FindRepeats
+	ComparedUntil time.Time // FindRepeats has examined the deliveries up to this time
 }
 
 // longestDelivery is how long before a busy refusal the transaction of the copy in progress may have begun.
@@ -96,8 +96,8 @@ func (s Store) List(ctx context.Context, partner string, known []*partners.Partn
 	}
 	list, err := pgrows.All(ctx, s.Pool, pgx.RowToAddrOfStructByPos[Stored], `
 		select r.partner_id, r.refusal_id, r.transport, r.reason, r.authenticated, r.paused_partner, r.misaddressed, r.has_content,
-			r.transport_id, r.digests, r.messages, r.first_at, r.last_at, r.remote, r.diagnosis,
-			greatest(by_digest.at, by_id.at) is not null, coalesce(greatest(by_digest.at, by_id.at) > r.first_at, false)
+			r.transport_id, r.digests, r.messages, r.first_at, r.last_at, r.remote, r.diagnosis, r.length, r.start_length, r.start_sha256,
+			r.repeated or greatest(by_digest.at, by_id.at) is not null, coalesce(r.compared_until, r.first_at)
 		from (
 			select *, partner_id <> all($2) and case when digests is null then count(*) over same_cause = 1
 				else partner_id <> all($4)
@@ -139,14 +139,6 @@ func (s Store) Delete(ctx context.Context, list []*Stored) error {
 			where (partner_id, refusal_id, last_at) in (select * from unnest($1::text[], $2::bytea[], $3::timestamptz[]))
 			for update skip locked)`, partners, ids, times); err != nil {
 		return fmt.Errorf("delete the refusals that have ended: %w", err)
-	}
-	return nil
-}
-
-// Prune removes the refusals without content that are older than Retention. The work queue deletes the others when they end.
-func (s Store) Prune(ctx context.Context) error {
-	if _, err := s.Pool.Exec(ctx, `delete from refusal where not has_content and first_at < now() - $1::interval`, Retention); err != nil {
-		return fmt.Errorf("delete old refusals: %w", err)
 	}
 	return nil
 }

@@ -104,14 +104,6 @@ queue.row.rejection.one: "An interchange was rejected: {1}"
 queue.row.rejection.other: "{0} interchanges were rejected: {1}"
 queue.row.fault_in: "{0} in {1}"
 queue.row.unreadable: unreadable content
-queue.row.refusal.other: "{0} requests were refused. {1}"
-queue.row.not_resent.one: "The connection works again, but a refused message is not known to have been resent. {1}"
-queue.row.not_resent.other: "The connection works again, but {0} refused messages are not known to have been resent. {1}"
-queue.row.unstored.one: 1 request was too large to keep, so the partner must resend it.
-queue.row.unstored.other: "{0} requests were too large to keep, so the partner must resend them."
-queue.partner_paused: Partner {0} was paused by {1}.
-queue.partner_resumed: Partner {0} had been paused by {1}, and has been resumed.
-queue.unknown_user: an unknown user
 queue.row.unknown_sender.other: "{0} sender IDs match no active partner."
 queue.row.dead_letter.other: "{0} interchanges have messages that could not be processed."
 queue.row.left_folder.one: "1 file has left the unknown drop folder {1} without being received."
@@ -141,7 +133,6 @@ queue.next_step: Next step
 queue.ends.decided: When it is decided.
 queue.ends.arrived: When the content has been accepted, under the same reference or the same document numbers. If it has arrived in another form or is not needed, dismiss it.
 queue.ends.unrecognisable: When a re-evaluation accepts it, or you dismiss it. The gateway cannot match a corrected file with this one, so dismiss the row once the correction has arrived.
-queue.ends.verified: When the partner has resent the messages under the same message IDs, or over HTTP or AS2 with the same bytes. If they have arrived in another form, dismiss it.
 queue.ends.known: When the partner delivers, or after a day without such requests.
 queue.ends.replayed: When the messages are replayed or discarded.
 queue.ends.moved: When its files have been received. Rename the folder to a partner's ID, or move the files to that partner's folder. If you delete them, dismiss the row.
@@ -157,7 +148,6 @@ queue.ends.dismissed: When you dismiss it.
 queue.ends.renewed: When there is a replacement.
 queue.ends.heard: When the partner delivers again.
 queue.ends.filled: When the missing interchanges arrive, or you close the gaps.
-queue.unstored: Too large to keep
 queue.selection: Selection
 queue.change_title: What changed
 queue.change_example: "Every document of this row has these differences, and no others. The example is"
@@ -297,7 +287,7 @@ queue.dismiss_all.one: Dismiss 1 item
 queue.dismiss_all.other: Dismiss {0} items
 queue.dismiss_count: Count
 queue.dismiss_no_amount: Not known
-queue.dismiss_warning: If documents are missing, the queue will no longer count them. This cannot be undone. Anything that occurs from now on stays in the queue.
+queue.dismiss_warning: If documents are missing, the queue will no longer count them. This cannot be undone. Anything that occurs from now on stays in the queue, apart from the messages of a partner that stays paused.
 queue.dismiss_keep: Keep in the queue
 queue.dismissed.one: 1 item was dismissed.
 queue.dismissed.other: "{0} items were dismissed."

@@ -110,7 +110,7 @@ partners.cause.mail-unresolved: Emails were not authenticated, or could not be r
 remedy.other: Pass the error on to the partner, and ask it to correct the request and send it again.
 remedy.retried: The gateway retries automatically.
 remedy.resend: Then resend it from Acknowledgements.
-remedy.unknown-signer: Ask the partner for its current signing certificate, confirm the fingerprint with the partner, and add it under the partner's Certificates. Then re-evaluate the refused requests in the queue; the partner need not resend them.
+remedy.unknown-signer: Ask the partner for its current signing certificate, confirm the fingerprint with the partner, and add it under the partner's Certificates. Then re-evaluate the refused requests in the queue, whose row says whether any must be resent.
 remedy.wrong-recipient-certificate: Send the partner our current certificate from the connection sheet, and ask it to encrypt with that certificate and resend the message.
 remedy.undecryptable: Ask the partner to resend the message. If it fails again, compare the partner's copy of our certificate with the connection sheet.
 remedy.decryption-failed: Check that the partner encrypts with our current certificate and that its signing certificate is registered here. Users who may see payloads can see the recorded cause.

@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/filetimes"
 	"github.com/edigw/edigw/internal/testkit/webtest"
@@ -133,7 +134,8 @@ func scenarios() map[string]scenario {
 			},
 			occur: func(r *rig, partner string, n int) {
 				r.Services.Receiving.Count(&gateway.Line{Transport: "as4", Partner: gateway.UnknownPartner, Reason: "unknown-sender",
-					Diagnosis: &gateway.Diagnosis{From: fmt.Sprint("urn:", partner, n), To: "urn:north"}}, time.Now())
+					Diagnosis: &gateway.Diagnosis{From: fmt.Sprint("urn:", partner, n), To: "urn:north"},
+					Request:   refusals.Request{HasContent: true}}, time.Now())
 			},
 			fix: func(r *rig) { r.Receive("acme", "", invoice("acme", 1)) }},
 		"stray_folder": {stops: true,

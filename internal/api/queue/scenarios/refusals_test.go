@@ -125,7 +125,7 @@ func TestWithoutADigestOnlyAnIDOfOneMessageShowsItsResend(t *testing.T) {
 			r := newRig(t)
 			c.setUp(r)
 			for _, length := range c.lengths {
-				r.turnAwayUnread("file.edi", length, &gateway.TooFast{}, 0)
+				r.turnAwayUnread("file.edi", length, &gateway.NoRoom{}, 0)
 			}
 			r.wantRows("refusal", c.before...)
 			r.receive("file.edi", invoice("acme", 9))
@@ -154,7 +154,7 @@ func TestTheUnreadCopyOfAMessageInProgressIsNotMissing(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.turnAwayUnread("1", 70, gateway.ErrBusy, 2*time.Minute)
-	r.wantRows("refusal", "high 1")
+	r.wantRows("refusal", "medium 1")
 	r.receive("1", invoice("acme", 1))
 	r.MustExec(`update inbox set first_at = now() - interval '3 minutes'`) // when its transaction began
 	r.wantRows("refusal")
@@ -202,25 +202,30 @@ func TestStoredRequestsCanBeReevaluatedAfterAnEarlierReleaseHasDroppedTheirRow(t
 	}
 }
 
-func TestARefusedRetryOfAReceivedPayloadEndsWithTheNextDelivery(t *testing.T) {
+func TestARefusedRetryOfAReceivedPayloadIsNoProblem(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.receive("", invoice("acme", 1))
 	r.turnAway("", invoice("acme", 1), nil, 0)
-	r.wantRows("refusal", "high 1")
-	r.receive("", invoice("acme", 2))
 	r.wantRows("refusal")
 }
 
-func TestAnOverloadIsAProblemOnlyIfTheSenderDoesNotRetry(t *testing.T) {
+func TestADelayIsAProblemOnlyIfTheSenderDoesNotRetry(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
-	r.turnAway("1", invoice("acme", 1), gateway.ErrCrowded, 0)
-	r.wantRows("refusal")
-	r.MustExec(`update refusal set first_at = first_at - interval '2 minutes'`)
-	r.wantRows("refusal", "high 1")
-	r.receive("1", invoice("acme", 1))
-	r.wantRows("refusal")
+	for _, delay := range []error{gateway.ErrCrowded, &gateway.TooFast{}} {
+		r := newRig(t)
+		r.turnAway("1", invoice("acme", 1), delay, 0)
+		r.wantRows("refusal")
+		r.MustExec(`update refusal set first_at = first_at - interval '2 minutes'`)
+		r.wantRows("refusal", "medium 1") // one request does not show that traffic is blocked
+		r.turnAway("2", invoice("acme", 2), delay, 0)
+		r.turnAway("3", invoice("acme", 3), delay, 0)
+		r.wantRows("refusal", "high 3")
+		for n := 1; n <= 3; n++ {
+			r.receive(fmt.Sprint(n), invoice("acme", n))
+		}
+		r.wantRows("refusal")
+	}
 }
 
 func TestUnauthenticatedRequestsFillOnlyTheirOwnQuotaAndAreStillCounted(t *testing.T) {
@@ -231,19 +236,13 @@ func TestUnauthenticatedRequestsFillOnlyTheirOwnQuotaAndAreStillCounted(t *testi
 			r.must(r.Services.Receiving.Refusals.Flush(t.Context()))
 		}
 	}
-	r.turnAway("1", invoice("acme", 1), &gateway.TooFast{}, 0)
+	r.turnAway("1", invoice("acme", 1), &gateway.NoRoom{}, 0)
 	r.wantRows("refusal", "high 2600", "high 1")
 	if bounded := r.One(`select (count(*) <= 1003)::text from refusal`); bounded != "true" { // two days, at midnight
 		t.Error("the refusals are not bounded")
 	}
 	r.receive("1", invoice("acme", 1))
 	r.wantRows("refusal", "medium 2600")
-	r.refuseRequest("bolt", "")
-	r.MustExec(`update refusal set first_at = first_at - interval '31 days'`)
-	r.must(refusals.Store{Pool: r.Pool}.Prune(t.Context()))
-	if got := r.One(`select sum(messages)::text from refusal`); got != "2600" {
-		t.Errorf("%s refusals are left, want those with content", got)
-	}
 }
 
 func TestAProbeWithAnOldTokenHidesNoRefusedInvoices(t *testing.T) {

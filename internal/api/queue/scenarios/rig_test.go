@@ -151,6 +151,7 @@ func (r *rig) refuseRequest(claimed, from string) {
 		line = &gateway.Line{Transport: "as2", Partner: gateway.UnknownPartner, Reason: "unknown-sender",
 			Diagnosis: &gateway.Diagnosis{From: from, To: "NORTH"}}
 	}
+	line.Request.HasContent = true
 	r.Services.Receiving.Count(line, time.Now())
 	r.must(r.Services.Receiving.Refusals.Flush(r.T.Context()))
 }

@@ -163,10 +163,10 @@ func TestALockedOutPartnerRanksFirstUntilItHasResent(t *testing.T) {
 	}
 }
 
-func TestOnlyADeliveryEndsWhatOneGatewayAloneKnows(t *testing.T) {
+func TestAnotherGatewayReportsTheEndOfARefusal(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.refuseRequest("acme", "")
+	r.turnAway("", invoice("acme", 1), nil, 0)
 	r.notify()
 	r.notify()
 	if got := r.events("%"); got != "opened" {
@@ -200,13 +200,13 @@ func TestStrangersCannotCauseAFloodOfEvents(t *testing.T) {
 	if got := r.One(`select count(*) || ' ' || bool_or(body::text like '%INVENTED%') from outbox`); got != "1 false" {
 		t.Errorf("events, and whether they quote a sender: %s", got)
 	}
-	for n := range 8 { // forged requests between real deliveries
-		r.refuseRequest("acme", "")
+	for n := range 8 { // each invoice is first refused
+		r.turnAway("", invoice("acme", n), nil, 0)
 		r.notify()
 		r.Receive("acme", "", invoice("acme", n))
 		r.notify()
 	}
-	r.refuseRequest("acme", "")
+	r.turnAway("", invoice("acme", 9), nil, 0)
 	id := r.rows("refusal")[0].ID
 	if r.notify(); strings.Count(r.events(id), "opened") != 4 {
 		t.Errorf("within an hour: %s", r.events(id))
