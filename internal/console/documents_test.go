@@ -133,7 +133,7 @@ func TestPackageTreeListsEveryPackageOnce(t *testing.T) {
 		}
 		return text
 	}
-	if got := show(packageTree(packages, []documents.Line{{Package: 2}, {}, {Package: 7}}, 0)); got != "a(c(b*()))f()d(e())" {
+	if got := show(packageTree(packages, []int{1, 2, 3, 4, 5, 6}, []documents.Line{{Package: 2}, {}, {Package: 7}})); got != "a(c(b*()))f()d(e())" {
 		t.Error(got)
 	}
 }

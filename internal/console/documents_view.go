@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/docread"
 )
 
-// A document's page shows documentRows lines and as many packages, or up to maxDocumentRows on request.
+// A document's page shows documentRows lines with their packages, or up to maxDocumentRows on request.
 const documentRows, maxDocumentRows = 500, 10_000
 
 // maxPackageDepth is the deepest level of the package tree. Deeper packages are listed at that level.
@@ -54,8 +54,8 @@ func newDocumentView(p docread.Page, rows docread.Range) documentView {
 			view.Rows = append(view.Rows, documents.BreakdownLine{Line: &p.Lines[i], Figure: documents.Figure{Value: p.Lines[i].NetAmount}})
 		}
 	}
-	view.Truncated = len(p.Lines) < p.LineCount || len(p.Packages) < p.PackageCount
-	view.Tree = packageTree(p.Packages, p.Lines, rows.Offset)
+	view.Truncated = view.Total() > 0 && (rows.Offset > 0 || view.Total() > rows.Count)
+	view.Tree = packageTree(p.Packages, p.PackagePositions, p.Lines)
 	return view
 }
 
@@ -74,16 +74,17 @@ func (d documentView) Previous() int { return max(0, min(d.Range.Offset, d.Total
 // FitsOnePage reports whether all rows can be shown at once.
 func (d documentView) FitsOnePage() bool { return d.Total() <= maxDocumentRows }
 
-// packageTree nests packages and lines by their parents. The packages follow the first offset packages of their
-// document. Every package appears once, even if its parent is missing or the parents form a cycle.
-func packageTree(packages []documents.Package, lines []documents.Line, offset int) []*packageNode {
-	nodes := make([]packageNode, len(packages)+1) // by position; 0 is the root
+// packageTree nests packages and lines by their parents. positions has those of the packages in their document. Every
+// package appears once, even if its parent is missing or the parents form a cycle.
+func packageTree(packages []documents.Package, positions []int, lines []documents.Line) []*packageNode {
+	nodes := make([]packageNode, len(packages)+1) // 0 is the root
+	nodeAt := map[int]int{}
+	for i, position := range positions {
+		nodeAt[position] = i + 1
+	}
 	children := make([][]int, len(nodes))
 	for i := range packages {
-		parent := packages[i].Parent - offset
-		if parent < 0 || parent >= len(nodes) {
-			parent = 0
-		}
+		parent := nodeAt[packages[i].Parent]
 		children[parent] = append(children[parent], i+1)
 	}
 	var attach func(at int, to *packageNode, depth int)
@@ -107,7 +108,7 @@ func packageTree(packages []documents.Package, lines []documents.Line, offset in
 		attach(i+1, &nodes[0], 1)
 	}
 	for i := range lines {
-		if at := lines[i].Package - offset; at > 0 && at < len(nodes) {
+		if at := nodeAt[lines[i].Package]; at > 0 {
 			nodes[at].Items = append(nodes[at].Items, &lines[i])
 		}
 	}

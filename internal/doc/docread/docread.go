@@ -4,7 +4,6 @@ package docread
 
 import (
 	"context"
-	"errors"
 	"io"
 	"os"
 
@@ -96,10 +95,11 @@ type Range struct{ Offset, Count int }
 // All selects everything.
 var All = Range{Count: 1 << 30}
 
-// Page is a document with its detail and a range of its lines and packages. It has its segments unless they are large.
+// Page is a document with its detail, a range of its lines, and their packages. It has its segments unless they are large.
 type Page struct {
 	*documents.Stored
-	Breakdown documents.Breakdown // of an invoice or order, unless the range is empty; its steps cover all lines
+	PackagePositions []int               // of Packages in the whole document, from 1
+	Breakdown        documents.Breakdown // of an invoice or order, unless the range is empty; its steps cover all lines
 }
 
 // renderFactor allows for the HTML that is made of a page's rows.
@@ -134,16 +134,16 @@ func (r Reader) page(ctx context.Context, partner string, id uuid.UUID, part doc
 	if err != nil {
 		return p, err
 	}
-	var packagesErr error
-	d.Lines, err = r.Store.Lines(ctx, d, rows.Offset, rows.Count)
-	d.Packages, packagesErr = r.Store.Packages(ctx, d, rows.Offset, rows.Count)
-	if err = errors.Join(err, packagesErr); err == nil && d.HasBreakdown() && rows.Count > 0 {
+	p.Stored = d
+	if d.Lines, err = r.Store.Lines(ctx, d, rows.Offset, rows.Count); err != nil {
+		return p, err
+	}
+	if err = r.addPackages(ctx, &p, rows); err == nil && d.HasBreakdown() && rows.Count > 0 {
 		if len(d.Lines) == d.LineCount {
 			p.Breakdown = amounts.Breakdown(&d.Document)
 		} else {
 			p.Breakdown, err = r.Store.Breakdown(ctx, d)
 		}
 	}
-	p.Stored = d
 	return p, err
 }
