@@ -56,6 +56,9 @@ func (s *Store) addUser(ctx context.Context, tx pgx.Tx, all []User, by Identity,
 		return User{}, unfitField("person", "a user name must be one line of at most 100 printable characters, "+
 			"without leading or trailing spaces")
 	}
+	if person == "." || person == ".." { // in a URL, they name another page
+		return User{}, unfitField("person", "a user name cannot be %q; choose another name", person)
+	}
 	if other := find(all, person); other != nil {
 		return User{}, unfitField("person", "a user named %s already exists; choose another name", other.Person)
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/internal/platform/problemevent"
 	"github.com/edigw/edigw/internal/platform/undelivered"
 )
@@ -166,7 +167,7 @@ func isHostPort(s string) bool {
 		return true
 	}
 	u, err := url.Parse("//" + s)
-	return err == nil && u.Host == s && u.Hostname() != "" && u.Port() != ""
+	return err == nil && u.Host == s && u.Hostname() != "" && u.Port() != "" && !header.HasInvalidPort("//"+s)
 }
 
 // redact truncates a value that may be a secret, for use in a message.

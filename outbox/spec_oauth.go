@@ -4,6 +4,7 @@ import (
 	"net/url"
 
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/header"
 )
 
 // microsoftScope is the scope of application permissions in Exchange Online.
@@ -25,6 +26,8 @@ func CompleteMailClient(section, tokenURL, clientID, clientSecret string, scope 
 		return fault(section+".client_secret", "must be the name of a file in --secrets-dir, not a path or the secret itself")
 	case err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http":
 		return fault(section+".token_url", "must be the token endpoint, such as https://login.microsoftonline.com/TENANT/oauth2/v2.0/token")
+	case header.HasInvalidPort(tokenURL):
+		return fault(section+".token_url", header.PortRule)
 	case clientID == "" || len(clientID) > 1024 || display.Printable(clientID) != clientID:
 		return fault(section+".client_id", "must be the ID of the application that is registered for the mailbox")
 	case *scope == "" && u.Hostname() == "login.microsoftonline.com":

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/edigw/edigw/internal/platform/header"
 )
 
 // WebhookSpec configures a Standard Webhooks receiver.
@@ -27,6 +29,8 @@ func (w *WebhookSpec) complete(fault faultFunc) error {
 	switch {
 	case err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http":
 		return fault("webhook.url", "must be a URL like https://erp.example/edigw, not %q", w.URL)
+	case header.HasInvalidPort(w.URL):
+		return fault("webhook.url", header.PortRule)
 	case u.User != nil:
 		return fault("webhook.url", "must not contain a user name or password: use an Authorization header instead")
 	case u.Fragment != "":

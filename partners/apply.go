@@ -99,8 +99,12 @@ func (s *Store) validated(ctx context.Context, tx pgx.Tx, before *configuration,
 	if err != nil {
 		return nil, err
 	}
+	valueFaults, err := s.newValueFaults(ctx, tx, before, specs)
+	if err != nil {
+		return nil, err
+	}
 	after, faults := before.with(specs)
-	faults = slices.Concat(faults, s.refused(before, specs), s.guideFaults(before, specs), keyFaults, idFaults)
+	faults = slices.Concat(faults, s.refused(before, specs), s.guideFaults(before, specs), keyFaults, idFaults, valueFaults)
 	if len(faults) > 0 {
 		return nil, faults
 	}

@@ -39,6 +39,8 @@ type Store struct {
 	ReviewSwitch SwitchReviewer
 	// CheckKey, if not nil, checks a new or changed route.key.
 	CheckKey KeyChecker
+	// IsOwnCertificate, if not nil, reports whether a certificate in DER is for one of the organisation's private keys.
+	IsOwnCertificate func(ctx context.Context, tx pgx.Tx, organisation string, der []byte) (bool, error)
 	// Subscribers, if not nil, returns the names of the subscriptions that list the ID of a partner or organisation.
 	Subscribers func(ctx context.Context, tx pgx.Tx, id string) ([]string, error)
 	// HasDocuments, if not nil, reports whether the duplicate check knows a document that a partner received in the periods.

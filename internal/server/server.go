@@ -245,7 +245,7 @@ func (s *Server) loadPartners(ctx context.Context, master *keys.Master) error {
 	privateKeys := &keys.Store{Pool: pool, Master: master, Now: now}
 	store := &partners.Store{Pool: pool, Now: now, Refuses: s.egress.Refuse, RefusesServer: s.egress.RefuseServer, CheckGuide: guide.Faults,
 		ReviewSwitch: payables.ReviewSwitch, CheckKey: privateKeys.CheckRouteTx, BeforeMove: outbox.FollowMove, Subscribers: outbox.Subscribers,
-		HasDocuments: dedup.HasDocuments}
+		HasDocuments: dedup.HasDocuments, IsOwnCertificate: keys.IsOwnCertificate}
 	s.partitions = newPartitionPlanner(pool, now, s.log)
 	s.Admin = &Admin{
 		pool: pool, partners: store, log: s.log, clock: &s.clock,
