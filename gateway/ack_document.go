@@ -58,12 +58,13 @@ func (g *Gateway) isAddressOf(p, hub *partners.Partner, recipient edi.Party) boo
 	return len(found) == 1 && found[0].ID == p.ID
 }
 
-// queueDocumentAnswers records the acknowledgements of submitted documents that this delivery posts.
+// queueDocumentAnswers records the acknowledgements of, and responses to, submitted documents that this delivery posts.
 func queueDocumentAnswers(b *pgx.Batch, results []*result) {
 	for _, r := range results {
 		if r.p == nil || r.key == nil || r.row == nil {
 			continue
 		}
+		r.queueOrderResponses(b)
 		for _, h := range r.p.inboundAcks {
 			if !r.takes(h) {
 				continue

@@ -181,9 +181,12 @@ func (p *part) findAt(a *edi.Answer, at edi.Location, severity edi.Severity, cod
 	p.addFindings(a.Message, append(p.errs[a.Message], e))
 }
 
-// matchAnswers finds the outbound acknowledgements that p refers to. They were committed before they were sent, so no
-// lock is needed.
+// matchAnswers finds the outbound acknowledgements and documents that p refers to. They were committed before they were
+// sent, so no lock is needed.
 func (g *Gateway) matchAnswers(ctx context.Context, in *deliveryState, p *part) error {
+	if err := g.matchOrderResponses(ctx, in, p); err != nil {
+		return err
+	}
 	if len(p.inboundAcks) == 0 || p.matched {
 		return nil
 	}

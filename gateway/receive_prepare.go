@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -154,6 +155,7 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	p.base = g.newDocumentBase(in, p)
 	p.ids = doccheck.Identities{}
 	p.classes = nil
+	p.orderResponses = nil
 	if !p.retained {
 		if err := in.spoolIdentities(p, g.SpoolDir); err != nil {
 			return err
@@ -173,9 +175,10 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 		if doc != nil && b.XML != nil {
 			addressee = addresseeOf(doc)
 		}
-		if doc == nil && b.XML != nil && i < len(p.listed) { // bare XML has no control reference to identify it
-			p.listed[i] = fmt.Sprintf("%.70s", b.XML.Number())
+		if doc == nil && i < len(p.listed) {
+			p.listed[i] = statedNumber(b)
 		}
+		g.noteOrderResponse(p, i, b, doc)
 		return err
 	})
 	if err != nil {
@@ -214,6 +217,15 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	p.arrival.Content, p.arrival.ContentVersion = p.ic.ContentSHA256, edi.ContentVersion
 	p.prepared = true
 	return nil
+}
+
+// statedNumber returns the document number in a message that could not be mapped, or "" unless it has exactly one.
+func statedNumber(b *edi.Body) string {
+	var found foundNumbers
+	if found.add(b); len(found.documents) != 1 {
+		return ""
+	}
+	return fmt.Sprintf("%.70s", strings.TrimSpace(found.documents[0]))
 }
 
 // standardCode returns the error code for the syntax of ic.
@@ -294,7 +306,7 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body, checkOnly bool) (
 	if !p.accepts(m.Type.Type) {
 		return p.rejectMessage(i, unsupported(p, m, b)), nil
 	}
-	doc, found, err := g.runHandler(p, i, b, checkOnly)
+	doc, found, err := g.runHandler(p, i, b, checkOnly, p.owner.Policy.OptIn)
 	if err != nil {
 		p.noteFailure(causeHandler, i, err)
 		g.Log.Error("handler failed", "partner", p.owner.ID, "message_id", p.key.ID, "message", m.Reference, "type", m.Type.Type, "err", err)
@@ -360,11 +372,11 @@ func (p *part) onlyUnsupported() bool {
 // mapMessage runs the handler for the message's type. The caller applies the partner's policy to the findings with
 // documents.Judge.
 func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (*documents.Document, []*edi.Error, error) {
-	return g.runHandler(p, i, b, false)
+	return g.runHandler(p, i, b, false, p.owner.Policy.OptIn)
 }
 
-// runHandler is mapMessage with the choice of documents.Reading.CheckOnly.
-func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool) (doc *documents.Document, errs []*edi.Error, err error) {
+// runHandler is mapMessage with the choice of documents.Reading.CheckOnly, and of the opt-in classes to map.
+func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool, optIn []string) (doc *documents.Document, errs []*edi.Error, err error) {
 	defer func() {
 		if e := recover(); e != nil {
 			err = fmt.Errorf("panic: %v\n%s", e, debug.Stack())
@@ -382,7 +394,7 @@ func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool) (doc *
 		return nil, nil, fmt.Errorf("format %s cannot apply the partner's guide", p.format.Name)
 	}
 	for n := range g.Handlers {
-		if h := &g.Handlers[n]; h.Type == m.Type.Type && (!h.OptIn || msgtype.ClassOf(h.Class).ChosenBy(p.owner.Policy.OptIn)) {
+		if h := &g.Handlers[n]; h.Type == m.Type.Type && (!h.OptIn || msgtype.ClassOf(h.Class).ChosenBy(optIn)) {
 			by := documents.Reading{Roles: p.owner.Policy.Roles, Checks: p.owner.Policy.Checks, CheckOnly: checkOnly, KeepRejected: p.keepRejected}
 			if guided {
 				doc, errs = p.format.MapGuided(guides, p.ic, i, b, by, h.Map)

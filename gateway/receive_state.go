@@ -130,6 +130,8 @@ type part struct {
 	inboundAcks []*inboundAck // inbound acknowledgements that it contains
 	matched     bool          // they have been matched against outbound ones
 
+	orderResponses []*orderResponse
+
 	uncompared newDocuments // see describeWithoutOriginal
 }
 

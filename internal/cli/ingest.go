@@ -136,6 +136,11 @@ func (c *ingestCommand) send(a *app, to *client.Ingress, name string) client.Res
 		case <-a.ctx.Done():
 		}
 	}
+	if faults := s.Errors(); s.Error == "" && len(faults) > 0 {
+		if s.Error = faults[0]; len(faults) > 1 {
+			s.Error += fmt.Sprintf("; and %d more", len(faults)-1)
+		}
+	}
 	if err := closeSource(); err != nil && s.Error == "" {
 		s.Error = err.Error()
 	}

@@ -70,15 +70,19 @@ func outboundRow(m outbound.Message) []string {
 }
 
 func outboundStatus(m *outbound.Message) string {
+	status := string(m.Status)
+	if m.Response != "" {
+		status += ", order " + m.Response
+	}
 	switch {
 	case m.NeedsAttention:
-		return string(m.Status) + " (needs attention)"
+		return status + " (needs attention)"
 	case m.ReplacedBy != nil:
-		return string(m.Status) + " (replaced)"
+		return status + " (replaced)"
 	case m.ClosedAt != nil:
-		return string(m.Status) + " (closed)"
+		return status + " (closed)"
 	}
-	return string(m.Status)
+	return status
 }
 
 // outboundCauses explains why a message is held, has failed or was rejected.
@@ -197,6 +201,8 @@ func historyRow(e outbound.Entry) []string {
 	switch {
 	case e.Answer != nil:
 		step, result, detail = e.Answer.Kind, e.Answer.Result(), e.Answer.MessageID
+	case e.Response != nil:
+		step, result, detail = e.Response.Type, "order "+e.Response.Status, e.Response.Order+" "+e.Response.MessageID
 	case e.Action != "":
 		step, detail = string(e.Action), strings.TrimSuffix("by "+e.By+": "+e.Text, ": ")
 	case e.HasEvidence:

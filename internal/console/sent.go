@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
@@ -159,6 +160,8 @@ func (v *visit) sentMessage() (err error) {
 func (m sentView) Sentence() string {
 	key := string(m.Status)
 	switch {
+	case len(m.RejectedOrders) > 0:
+		return sayCount("sent.sentence.order_rejected", len(m.RejectedOrders), m.Partner, strings.Join(m.RejectedOrders, ", "))
 	case m.Status == outbound.Queued && m.Attempts > 0:
 		key = "retrying"
 	case m.Status == outbound.Unknown && m.Sending:
@@ -173,6 +176,11 @@ func (m sentView) Sentence() string {
 		key = m.Acceptance
 	}
 	return say("sent.sentence."+key, m.Partner)
+}
+
+// Responses returns the supplier's response to each of the message's orders that has one, by the order's index.
+func (m sentView) Responses() map[int]*outbound.OrderResponse {
+	return outbound.LatestResponses(m.History)
 }
 
 // NeedsNote reports whether the note of an action is required.
@@ -211,14 +219,14 @@ func (v *visit) downloadSent(below ...any) error {
 	return v.download(v.sentRoute(below...))
 }
 
-// sentTone returns the CSS class for the status of an outbound message or an attempt, or for an acceptance.
+// sentTone returns the CSS class for the status of an outbound message or an attempt, or for an acceptance or an order response.
 func sentTone(status any) string {
 	switch fmt.Sprint(status) {
 	case "delivered", "accepted", "received":
 		return "good"
 	case "rejected", "failed", "partly accepted":
 		return "bad"
-	case "held", "overdue", "unknown", "accepted with errors":
+	case "held", "overdue", "unknown", "accepted with errors", "changed", "withdrawn":
 		return "warn"
 	case "queued", "sent":
 		return "info"

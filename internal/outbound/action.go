@@ -166,6 +166,7 @@ func (s *Store) act(ctx context.Context, tx pgx.Tx, b *pgx.Batch, m *Message, r 
 			m.Transport = Cancelled
 		} else {
 			m.ClosedAt, m.Conflict = new(s.now()), ""
+			m.task.ClosedRejections = m.RejectedOrders
 		}
 		return m, nil
 	}

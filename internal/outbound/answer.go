@@ -171,9 +171,13 @@ func describe(j *edi.Judgement, o *edi.Objection) string {
 // position in it; an answer is recorded once.
 func QueueAnswer(b *pgx.Batch, partner string, message uuid.UUID, a Answer, digest [32]byte, seq int) {
 	sum := sha256.Sum256(fmt.Appendf(digest[:], "%s %d", a.MessageID, seq))
+	queuePending(b, partner, message, uuid.UUID(sum[:16]), Entry{Kind: EntryAcknowledgement, Answer: &a})
+}
+
+func queuePending(b *pgx.Batch, partner string, message, id uuid.UUID, e Entry) {
 	b.Queue(`
 		insert into outbound_entry (partner_id, outbound_id, entry_id, entry, pending) values ($1, $2, $3, $4, true)
-		on conflict do nothing`, partner, message, uuid.UUID(sum[:16]), Entry{Kind: EntryAcknowledgement, Answer: &a})
+		on conflict do nothing`, partner, message, id, e)
 }
 
 // applyAnswers adds the pending answers of a message to its evidence. It also checks a status that an earlier release
@@ -185,7 +189,7 @@ func (s *Store) applyAnswers(ctx context.Context, tx querier, m *Message, b *pgx
 	}
 	list, err := pgrows.All(ctx, tx, pgx.RowToStructByPos[taken], `
 		update outbound_entry set pending = false where partner_id = $1 and outbound_id = $2 and pending
-		returning entry_id, not entry->'acknowledgement' ? 'test_mismatch'`, m.Partner, m.ID)
+		returning entry_id, entry ? 'acknowledgement' and not entry->'acknowledgement' ? 'test_mismatch'`, m.Partner, m.ID)
 	if err != nil {
 		return err
 	}

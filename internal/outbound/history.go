@@ -19,6 +19,7 @@ const (
 	EntryAttempt         = "attempt"
 	EntryReceipt         = "receipt"         // an asynchronous MDN, or a stored receipt that was verified later
 	EntryAcknowledgement = "acknowledgement" // see Answer
+	EntryOrderResponse   = "order_response"
 	EntryAction          = "action"
 )
 
@@ -38,7 +39,8 @@ type Entry struct {
 	// SameCopy is set if the attempt cannot have added a copy to the one that was in doubt.
 	SameCopy bool `json:"same_copy,omitempty"`
 
-	Answer *Answer `json:"acknowledgement,omitempty"`
+	Answer   *Answer        `json:"acknowledgement,omitempty"`
+	Response *OrderResponse `json:"order_response,omitempty"`
 
 	// For an action.
 	Action Action `json:"action,omitempty"`

@@ -135,6 +135,10 @@ type Progress struct {
 	AcknowledgementDue *time.Time `json:"acknowledgement_due_at,omitempty"` // set while one is awaited
 	Errors             []string   `json:"errors,omitempty"`                 // reported by the acknowledgements
 
+	// Response is the status of the supplier's latest order response or, with several orders, the most serious of these.
+	Response       string   `json:"order_response,omitempty"`
+	RejectedOrders []string `json:"rejected_orders,omitempty"` // their numbers
+
 	Hold       *Hold      `json:"hold,omitempty"`
 	ReplacedBy *uuid.UUID `json:"replaced_by,omitempty"` // the reissued or corrected message
 	// Conflict is set if the evidence is contradictory, if a document is under query, or if the partner may also have a
@@ -167,6 +171,8 @@ type task struct {
 	Untracked int       `json:"untracked,omitempty"` // see formerCopies
 	Warned    int       `json:"warned,omitempty"`    // the matching forgotten submissions that an operator has been shown
 
+	ClosedRejections []string `json:"closed_rejections,omitempty"` // the RejectedOrders that an operator has handled
+
 	// Results of assess. An earlier release that changes the message keeps only the first two.
 	MayHaveArrived bool   `json:"may_have_arrived,omitempty"`
 	Repeated       bool   `json:"repeated,omitempty"` // it may have arrived more than once
@@ -191,7 +197,7 @@ func (m *Message) derive(now time.Time) {
 	default:
 		m.NeedsAttention = false
 	}
-	m.NeedsAttention = m.NeedsAttention || m.Conflict != "" || m.SetAside && m.Sending
+	m.NeedsAttention = m.NeedsAttention || m.Conflict != "" || m.SetAside && m.Sending || len(m.OpenRejections()) > 0
 }
 
 // statusOf combines the result of sending with that of the acknowledgements. late is set if a deadline has passed.

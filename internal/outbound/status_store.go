@@ -50,6 +50,7 @@ func (s *Store) reassess(ctx context.Context, tx querier, m *Message, b *pgx.Bat
 			m.Partner, m.ID, indexes, acceptance)
 	}
 	s.adopt(m, &a)
+	m.adoptResponses(history)
 	return nil
 }
 

@@ -1,6 +1,9 @@
 package apiserver
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
@@ -122,8 +125,8 @@ func (r *subjectReader) originalOf(partner string, id uuid.UUID) (*documents.Sto
 	return &list[0], nil
 }
 
-// describedIn returns the documents of a loaded payload, or none if it has no description or is unreadable.
-func (r *subjectReader) describedIn(k *dedup.Key, digest [32]byte) (docs []documentBrief, err error) {
+// messagesIn returns the messages of a loaded payload, or none if it has no description or is unreadable.
+func (r *subjectReader) messagesIn(k *dedup.Key, digest [32]byte) (docs []documentBrief, err error) {
 	p := r.descriptions[dedup.Asked{Ref: k.Ref, SHA256: digest}]
 	if p == nil || !p.Readable { // a sum of some of the documents would mislead
 		return nil, nil
@@ -135,12 +138,19 @@ func (r *subjectReader) describedIn(k *dedup.Key, digest [32]byte) (docs []docum
 		r.messagesRead += p.Messages
 	}
 	err = p.Each(r.ctx(), r.api.Gateway.Pool, func(m *held.Message) error {
+		d := documentBrief{number: cmp.Or(m.Numbers...), unmapped: true}
 		if m.Document != nil {
-			d := briefOf(m.Document)
-			d.index, d.amount = m.Index, m.Owed
-			docs = append(docs, d)
+			d = briefOf(m.Document)
 		}
+		d.index, d.amount = m.Index, m.Owed
+		docs = append(docs, d)
 		return nil
 	})
 	return docs, err
+}
+
+// describedIn is messagesIn without the messages that could not be mapped.
+func (r *subjectReader) describedIn(k *dedup.Key, digest [32]byte) ([]documentBrief, error) {
+	docs, err := r.messagesIn(k, digest)
+	return slices.DeleteFunc(docs, func(d documentBrief) bool { return d.unmapped }), err
 }

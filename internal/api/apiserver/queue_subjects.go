@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/edigw/edigw/compare"
@@ -23,7 +24,7 @@ type subject struct {
 	noIncrease bool   // each document of a drift was compared with its original, and none asks for more
 }
 
-// sentSubjects caches the subjects of outbound messages, which never change, by the ID of their item.
+// sentSubjects caches the subjects of outbound messages, which never change, by their item and its rejected orders.
 type sentSubjects struct {
 	sync.Mutex
 	known map[string]subject
@@ -96,20 +97,40 @@ func (r *subjectReader) read(w *queue.Item) (subject, error) {
 	case w.Outbound != nil:
 		return r.ofSent(w)
 	case w.Rejected != nil && r.keys[w.Rejected.Ref] != nil:
-		k := r.keys[w.Rejected.Ref]
-		v := k.Find(w.Rejected.SHA256)
-		docs, err := r.describedIn(k, w.Rejected.SHA256)
-		return subjectOf(preferring(docs, func(d documentBrief) bool {
-			return d.hasFate(v, func(f dedup.Fate) bool { return f == dedup.RefusedMsg || f.IsDead() })
-		})), err
+		return r.ofRejected(r.keys[w.Rejected.Ref], w.Rejected.SHA256)
 	case w.Alert != nil:
 		return r.ofAlert(w.Alert, r.keys[keyOfAlert(w.Alert)])
 	}
 	return subject{}, nil
 }
 
+// ofRejected describes the documents of a payload that were not accepted. It names the one that is searched for, or else
+// the first that has a fault of its own.
+func (r *subjectReader) ofRejected(k *dedup.Key, digest [32]byte) (subject, error) {
+	v := k.Find(digest)
+	docs, err := r.messagesIn(k, digest)
+	docs = preferring(docs, func(d documentBrief) bool {
+		return d.hasFate(v, func(f dedup.Fate) bool { return f.IsRefused() || f.IsDead() })
+	})
+	lead := func(matches func(documentBrief) bool) {
+		if i := slices.IndexFunc(docs, matches); i > 0 {
+			docs[0], docs[i] = docs[i], docs[0]
+		}
+	}
+	lead(func(d documentBrief) bool {
+		return d.hasFate(v, func(f dedup.Fate) bool { return f == dedup.RefusedMsg || f == dedup.DeadMsg })
+	})
+	if text := strings.TrimSpace(r.text["q"]); text != "" {
+		matches := r.subjectMatcher(text)
+		lead(func(d documentBrief) bool { return matches(api.Subject{Number: d.number}) })
+	}
+	return subjectOf(docs), err
+}
+
 func (r *subjectReader) ofSent(w *queue.Item) (subject, error) {
-	s, known := r.api.sentSubjects.get(w.ID)
+	rejected := w.Outbound.OpenRejections()
+	key := fmt.Sprint(w.ID, rejected)
+	s, known := r.api.sentSubjects.get(key)
 	if known || w.Outbound.DocumentCount > api.MaxLimit || r.sentRead >= subjectsPerRequest {
 		return s, nil
 	}
@@ -122,9 +143,9 @@ func (r *subjectReader) ofSent(w *queue.Item) (subject, error) {
 	for i := range sent {
 		docs = append(docs, briefOf(&sent[i].Header))
 	}
-	s = subjectOf(docs)
+	s = subjectOf(preferring(docs, func(d documentBrief) bool { return slices.Contains(rejected, d.number) }))
 	s.Supplier = "" // the row names the recipient
-	r.api.sentSubjects.put(w.ID, s)
+	r.api.sentSubjects.put(key, s)
 	return s, nil
 }
 
@@ -196,6 +217,7 @@ type documentBrief struct {
 	dueDate                           string
 	amount                            documents.Number
 	content                           [32]byte
+	unmapped                          bool // only its number is known
 }
 
 func briefOf(d *documents.Document) documentBrief {
@@ -237,7 +259,8 @@ func subjectOf(docs []documentBrief) subject {
 			sums = documents.AddMoney(sums, documents.Money{Currency: d.currency, Amount: d.amount})
 		}
 	}
-	if len(sums) == 1 {
+	// A sum of some of the documents would mislead.
+	if len(sums) == 1 && !slices.ContainsFunc(docs, func(d documentBrief) bool { return d.unmapped }) {
 		s.Amount, s.Currency = sums[0].Amount, sums[0].Currency
 	}
 	return s

@@ -156,8 +156,13 @@ func (in *Ingress) Post(ctx context.Context, p *edi.Payload, messageID string, s
 	return time.Duration(min(max(seconds, 1), 60)) * time.Second, err
 }
 
-// Warnings returns the warnings in the gateway's receipt, one line each.
-func (s Result) Warnings() (lines []string) {
+// Errors returns the errors in the gateway's receipt, one line each. A file that is partly accepted has some.
+func (s Result) Errors() []string { return s.findings(edi.SeverityError) }
+
+// Warnings is like Errors. It omits the warnings about a rejected message, which often follow from its error.
+func (s Result) Warnings() []string { return s.findings(edi.SeverityWarning) }
+
+func (s Result) findings(severity edi.Severity) (lines []string) {
 	var receipt struct {
 		Interchanges []gateway.InterchangeReceipt `json:"interchanges"`
 	}
@@ -165,8 +170,14 @@ func (s Result) Warnings() (lines []string) {
 		return nil // no response was received
 	}
 	for _, ic := range receipt.Interchanges {
+		rejected := map[int]bool{}
 		for _, f := range ic.Findings {
-			if f.Severity != edi.SeverityWarning.String() {
+			if f.Refuses() && f.MessageIndex > 0 {
+				rejected[f.MessageIndex] = true
+			}
+		}
+		for _, f := range ic.Findings {
+			if f.Severity != severity.String() || !f.Refuses() && rejected[f.MessageIndex] {
 				continue
 			}
 			line := fmt.Sprintf("%s (%s)", f.Message, f.Code)

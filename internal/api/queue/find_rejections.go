@@ -28,8 +28,9 @@ const (
 // stoppingRun is the number of payloads with one fault from which it is taken for a habit of the partner's system.
 const stoppingRun = 3
 
-// The texts of the rejections for an unknown address.
+// The texts of the rejections for invalid content, and for an unknown address.
 const (
+	titleOfFault             = "queue.row.rejection"
 	titleOfSender            = "queue.row.sender"
 	titleOfRecipient         = "queue.row.recipient"
 	titleOfOtherOrganisation = "queue.row.other_organisation"
@@ -211,11 +212,18 @@ func (s *Search) itemOfRejection(r rejection) Item {
 		item.title = titleOfRecipient
 		item.words = addressIn(finding.Message)
 	default:
-		item.title = "queue.row.rejection"
+		item.title = titleOfFault
 		item.words = faultWords(r.Receipt, finding)
 	}
 	item.Reason += item.title + " " + item.words
 	item.Summary = locale.Count(item.title, 1, item.words)
+	if item.title == titleOfFault && r.Outcome == "partly" { // the cause is the same, so the reason stays
+		item.title = "queue.row.rejected_messages"
+		item.Summary = locale.Count(item.title, 1, item.words)
+		if len(awaitedDocuments(r)) == 1 {
+			item.Summary = locale.Say("queue.rejected_message", item.words)
+		}
+	}
 	return item
 }
 

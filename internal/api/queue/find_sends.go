@@ -26,10 +26,15 @@ func findSends(ctx context.Context, s *Search) (err error) {
 		if m.SetAside && m.Sending {
 			item.Cause = "set_aside"
 		}
+		item.list = api.WithQuery("/sent", "partner", m.Partner, "status", string(m.Status))
+		if orders := m.OpenRejections(); len(orders) > 0 {
+			item.Cause, item.Risk = "order_rejected", "high"
+			item.Number, item.More = orders[0], len(orders)-1
+			item.list = api.WithQuery("/sent", "partner", m.Partner, "needs_attention", "true")
+		}
 		item.Summary = cmp.Or(locale.Optional("queue.send."+item.Cause), locale.Say("queue.send.other"))
 		item.Reason = item.Cause
 		item.words = item.Summary
-		item.list = api.WithQuery("/sent", "partner", m.Partner, "status", string(m.Status))
 		items = append(items, item)
 	}
 	err = cmp.Or(err, s.offerVerification(ctx, items))

@@ -44,6 +44,15 @@ sent.sentence.unknown_acceptance: This message arrived, but the responses from {
 sent.sentence.unknown_retrying: This message may have arrived, and the gateway will check or repeat it under the same identifiers.
 sent.sentence.failed: This message has not reached {0}, and the gateway has stopped trying.
 sent.sentence.cancelled: This message was cancelled before it reached {0}.
+sent.sentence.order_rejected.one: "{1} has rejected order {2}. Order the goods elsewhere or agree on a new order, and then close this message."
+sent.sentence.order_rejected.other: "{1} has rejected orders {2}. Order the goods elsewhere or agree on new orders, and then close this message."
+
+sent.response.accepted: Order accepted
+sent.response.changed: Order accepted with changes
+sent.response.rejected: Order rejected
+sent.response.received: Order received
+sent.response.withdrawn: Order response withdrawn
+queue.send.order_rejected: The supplier has rejected the order.
 
 sent.title: "{0} {1} to {2}"
 sent.download: Download content
