@@ -66,7 +66,7 @@ func runTours(t *testing.T, tours map[string]func(*testing.T), mustCover func(pa
 }
 
 // look judges the page as it stands: axe-core finds nothing serious, wide and light or narrow
-// and dark, nothing reaches out of the window, and on a phone the content starts on the first screen.
+// and dark, no word breaks, nothing reaches out of the window, and on a phone the content starts on the first screen.
 func (b *browser) look(name string) {
 	b.t.Helper()
 	axe, err := os.ReadFile("../../bin/axe-core/axe.min.js")
@@ -75,6 +75,12 @@ func (b *browser) look(name string) {
 	}
 	act(b, chromedp.Evaluate[bool](string(axe)+"\n;true"))
 	looked.Store(eval[string](b, `() => document.body.dataset.page`), true)
+	for _, width := range []int64{390, 1280, 1920} {
+		act(b, chromedp.EmulateViewport(width, 900))
+		for _, word := range eval[[]string](b, brokenWords) {
+			b.site.blame(fmt.Sprintf("%s-%d: a word is broken across lines: %s", name, width, word))
+		}
+	}
 	for _, as := range []struct {
 		width           int64
 		scheme          string
@@ -97,6 +103,25 @@ func (b *browser) look(name string) {
 		}
 	}
 }
+
+// brokenWords finds the words and account numbers that take two lines. It ignores source text, and anything that is longer
+// than an IBAN can be, such as a digest or a URL.
+const brokenWords = `() => {
+	const found = [], texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT), range = new Range();
+	for (let text; text = texts.nextNode();) {
+		if (text.parentElement.closest("pre, textarea, .raw, .unseen") || !text.parentElement.checkVisibility()) continue;
+		range.selectNodeContents(text);
+		if (range.getClientRects().length < 2) continue;
+		for (const run of text.data.matchAll(/\S+/g)) {
+			for (const word of run[0].length > 34 ? [] : run[0].matchAll(/[\p{Script=Latin}\d]+/gu)) {
+				range.setStart(text, run.index + word.index);
+				range.setEnd(text, run.index + word.index + word[0].length);
+				if (new Set([...range.getClientRects()].map((r) => r.top)).size > 1) found.push(word[0] + " in " + text.parentElement.outerHTML.slice(0, 200));
+			}
+		}
+	}
+	return found.slice(0, 5);
+}`
 
 const faults = `async (judged, strict) => {
 	scrollTo(0, 0);
@@ -176,12 +201,14 @@ func TestAFaultyPageIsFound(t *testing.T) {
 	eval[bool](b, `() => {
 		document.body.insertAdjacentHTML("beforeend", '<input style="color: red"><canvas width="500"></canvas>');
 		document.body.insertAdjacentHTML("afterbegin", '<canvas width="10" height="700"></canvas>');
+		document.querySelector("main").insertAdjacentHTML("beforeend", "<p>DE89370400440532013000</p>");
+		document.querySelector("main").lastChild.style.width = "5em";
 		setTimeout(() => { throw new Error("planted"); });
 		return true;
 	}`)
 	b.look("faulty")
 	told := ""
-	for _, want := range []string{"Content Security Policy", "planted", "label: <input", "wider than the window", "below the first screen"} {
+	for _, want := range []string{"Content Security Policy", "planted", "label: <input", "wider than the window", "broken across lines: DE89", "below the first screen"} {
 		wait.Until(t, want+" is told", func() bool {
 			for len(found) > 0 {
 				told += <-found

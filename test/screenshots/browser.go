@@ -15,12 +15,17 @@ import (
 
 // view is a window size in CSS pixels and a colour scheme.
 type view struct {
-	device, theme string
+	theme         string
 	width, height int64
 }
 
-// views begins with the view that the manual shows.
-var views = []view{{"desktop", "light", 1360, 768}, {"desktop", "dark", 1360, 768}, {"phone", "dark", 390, 844}, {"phone", "light", 390, 844}}
+// views are those in which every page is saved.
+var views = []view{
+	{"light", 1280, 800}, {"dark", 1280, 800}, {"dark", 1920, 1080}, {"light", 1920, 1080}, {"light", 390, 844}, {"dark", 390, 844},
+}
+
+// manualView is the view that the manual shows.
+var manualView = view{"light", 1360, 768}
 
 const timeout = time.Minute
 

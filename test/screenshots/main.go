@@ -1,5 +1,5 @@
-// Command screenshots saves the console's main pages as PNG files named PAGE-DATA-DEVICE-THEME.png: with the demo's
-// history, with no data and with a changed despatch advice, at desktop and phone size, in both themes.
+// Command screenshots saves the console's main pages as PNG files named PAGE-DATA-WIDTH-THEME.png: with the demo's
+// history, with no data and with a changed despatch advice, at 390, 1,280 and 1,920 pixels, in both themes.
 // Run it with `make screenshots`.
 package main
 
@@ -111,7 +111,7 @@ func savePage(b browser, g *gateway, set string, p page) (err error) {
 		}
 	}
 	for _, v := range views {
-		file := filepath.Join(*out, fmt.Sprintf("%s-%s-%s-%s.png", p.name, set, v.device, v.theme))
+		file := filepath.Join(*out, fmt.Sprintf("%s-%s-%d-%s.png", p.name, set, v.width, v.theme))
 		if err := b.save(file, v, *whole); err != nil {
 			return err
 		}

@@ -14,7 +14,7 @@ import (
 
 // saveForManual writes a screenshot with a palette of 256 colours, which takes about a third of the space.
 func (b browser) saveForManual(file string) error {
-	if err := b.save(file, views[0], false); err != nil {
+	if err := b.save(file, manualView, false); err != nil {
 		return err
 	}
 	data, err := os.ReadFile(file)
