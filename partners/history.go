@@ -18,6 +18,8 @@ type Revision struct {
 	By      string        `json:"applied_by,omitempty"` // empty if not recorded
 	Applied time.Time     `json:"applied_at"`
 	Fields  []FieldChange `json:"fields,omitempty"`
+	// Testing is set if the revision is in the testing stage. A live partner cannot be restored to it.
+	Testing bool `json:"testing,omitempty"`
 	// Effective lists the settings that this release reads differently from the release that stored them. Before is the
 	// stored value, and After is the value that applies.
 	Effective []FieldChange `json:"effective,omitempty"`
@@ -144,6 +146,8 @@ func (s *Store) history(ctx context.Context, id, query string, before int32, lim
 			return err
 		}
 		r.Applied, r.Effective = r.Applied.UTC(), effective
+		partner, _ := spec.(PartnerSpec)
+		r.Testing = partner.Stage == StageTesting
 		list, specs = append(list, r), append(specs, spec)
 		return nil
 	})

@@ -40,6 +40,7 @@ type OutboundDocument struct {
 	Reference  string           `json:"message_reference"` // UNH 0062 or ST02
 	Class      string           `json:"class"`
 	Type       string           `json:"message_type"`
+	TypeCode   string           `json:"type_code,omitempty"` // UNTDID 1001
 	Number     string           `json:"number"`
 	IssueDate  string           `json:"issue_date,omitempty"`
 	Amount     documents.Number `json:"amount,omitzero"`

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/sheet"
 	"github.com/edigw/edigw/internal/cli/partnerfile"
-	"github.com/edigw/edigw/internal/cli/sheet"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/targets"

@@ -111,7 +111,7 @@ func (d documentView) versions(revisions []api.DocumentItem, copies []api.AlertI
 		received, _ := time.Parse(time.RFC3339, r.Received) // DocumentOf wrote it
 		listed[r.ID] = true
 		list = append(list, documentVersion{Label: say("versions.revision", r.Revision), Link: at("documents", r.ID),
-			Received: received, Amount: locale.Amount(r.Amount, r.Currency), Current: r.ID == d.ID, Revision: &r})
+			Received: received, Amount: locale.Amount(signed(r.TypeCode, r.Amount), r.Currency), Current: r.ID == d.ID, Revision: &r})
 	}
 	for _, i := range orZero(d.Invoice).Versions {
 		if listed[i.ID] {

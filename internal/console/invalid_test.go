@@ -43,7 +43,7 @@ func TestFormsMarkWhatIsRefused(t *testing.T) {
 		{"/partners/acme/test", "payload=", "payload certificates"},
 		{"/partners/acme/guides", "guide=kind:+x", "guide"},
 		{"/partners/acme/yaml", "yaml=kind:+x", "yaml"},
-		{"/partners/_new", "transport=as2&certificates=x", "id identifiers our.id as2.names our.as2.names certificates"},
+		{"/partners/_new", "transport=as2&certificates=x", "identifiers as2.names our.as2.names certificates our.id id"},
 	} {
 		form, err := url.ParseQuery(c.form)
 		if err != nil {

@@ -185,7 +185,7 @@ func (m *messageView) addSteps() {
 		m.Steps = append(m.Steps, messageStep{d.Received, what, api.DeliveryPage(d), "info", &d})
 	}
 	for _, d := range m.Documents[:min(len(m.Documents), api.MaxFollowed)] {
-		add(d.PostedAt, "good", at("documents", d.ID), say("messages.step.document", wordOf("messages.class", d.Class), d.Number))
+		add(d.PostedAt, "good", at("documents", d.ID), say("messages.step.document", documentKind(d.Class, d.TypeCode), d.Number))
 	}
 	for _, a := range m.Alerts {
 		add(a.Opened, "warn", at("drift", a.ID), say("messages.step.drift"))

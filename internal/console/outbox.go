@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/outbox"
 )
 
 func (v *visit) acknowledgements() error {
@@ -60,12 +61,24 @@ func (v *visit) subscription() error {
 
 func (v *visit) steerSubscription() error {
 	route, act := at("subscriptions", v.param("subscription")), v.field("act")
-	if !slices.Contains([]string{"pause", "resume", "resend", "dismiss"}, act) {
+	if !slices.Contains([]string{"pause", "resume", "retry", "resend", "dismiss"}, act) {
 		return objection(http.StatusBadRequest, "error.form")
 	}
 	body := map[string]string{"partner": v.field("of"), "reason": v.field("why")}
 	if event := v.field("event"); event != "" {
 		body["event_id"] = event
 	}
-	return v.errand(route+at(act), body, "/outbox"+route, wordOf("subscription.done", act))
+	notice := wordOf("subscription.done", act)
+	if act == "retry" { // resuming a stream also ends its wait for the next attempt
+		s, err := get[api.Subscription](v, route)
+		if err != nil {
+			return err
+		}
+		isPaused := func(t *outbox.Stream) bool { return t.Partner == body["partner"] && t.Paused != nil }
+		if s.Paused != nil || slices.ContainsFunc(s.Streams, isPaused) {
+			return objection(http.StatusConflict, "subscription.retry.paused")
+		}
+		act = "resume"
+	}
+	return v.errand(route+at(act), body, "/outbox"+route, notice)
 }

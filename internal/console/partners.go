@@ -33,6 +33,7 @@ var partnersPages = append([]Page{
 	{Method: http.MethodPost, Path: "/partners/{partner}/guides", Role: accounts.Admin, do: (*visit).partnersChangeGuide, again: (*visit).partnersGuides},
 	{Method: http.MethodGet, Path: "/partners/{partner}/guide", Role: accounts.Viewer, do: (*visit).partnersDownloadGuide},
 	{Method: http.MethodGet, Path: "/partners/{partner}/sheet", Role: accounts.Viewer, do: (*visit).partnersSheet},
+	{Method: http.MethodGet, Path: "/partners/{partner}/sheet/download", Role: accounts.Viewer, do: (*visit).partnersDownloadSheet},
 	{Method: http.MethodGet, Path: "/partners/{partner}/our-certificate", Role: accounts.Viewer, do: (*visit).partnersOurCertificate},
 	{Method: http.MethodGet, Path: "/partners/{partner}/test", Role: accounts.Operator, do: (*visit).partnersTest},
 	{Method: http.MethodPost, Path: "/partners/{partner}/test", Role: accounts.Operator, do: (*visit).partnersTry, again: (*visit).partnersTest},

@@ -26,12 +26,14 @@ var partnersTransports = map[string]struct {
 	"as4":    {[]string{"as4.profile", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.url", "as4.reply.service", "as4.reply.action"}, partners.AS4Sign, partners.AS4Encrypt},
 }
 
-// partnersNewFields are those of partner_new.html, in its order.
-var partnersNewFields = slices.Concat([]string{"name", "id", "identifiers", "preset", "organisation", "our.name", "our.id", "our.identifiers",
-	"stage", "agreed_types.receive", "agreed_types.send",
-	"as2.names", "our.as2.names", "as2.send.url", "as2.encryption", "as2.mdn_hosts", "as4.from.id", "as4.from.type", "as4.to.id", "as4.to.type", "as4.profile",
-	"as4.url", "as4.reply.service", "as4.reply.action", "certificates", "encryption_certificate", "send.by", "send.format"},
-	newChannelKeys)
+// partnersFirstFields are those that partner_new.html shows at once, for some transport.
+var partnersFirstFields = []string{"name", "identifiers", "as2.names", "our.as2.names", "as2.send.url", "as4.from.id", "as4.to.id", "as4.profile",
+	"as4.url", "certificates"}
+
+// partnersNewFields are all those of partner_new.html, in its order.
+var partnersNewFields = slices.Concat(partnersFirstFields, []string{"organisation", "our.name", "our.id", "our.identifiers", "id", "preset",
+	"stage", "agreed_types.receive", "agreed_types.send", "as2.encryption", "as2.mdn_hosts", "as4.from.type", "as4.to.type",
+	"as4.reply.service", "as4.reply.action", "encryption_certificate", "send.by", "send.format"}, newChannelKeys)
 
 var newChannelKeys = slices.Concat(channelKeys["as4"], channelKeys["http"], channelKeys["sftp"])
 
@@ -48,12 +50,14 @@ func (v *visit) partnersNew() error {
 	if known != nil && v.r.Method != http.MethodPost {
 		v.fillLike(known, organisations)
 	}
+	unfolded := slices.ContainsFunc(orZero(v.problem).Faults, func(f api.Fault) bool { return !slices.Contains(partnersFirstFields, formField(f)) })
 	return v.show("partner_new", struct {
 		Known         *partnersView
 		Organisations []api.Organisation
 		ChannelKeys   []string
+		Unfolded      bool
 		SetUp         bool
-	}{known, organisations, newChannelKeys, slices.ContainsFunc(organisations, func(o api.Organisation) bool {
+	}{known, organisations, newChannelKeys, unfolded, slices.ContainsFunc(organisations, func(o api.Organisation) bool {
 		return o.ManagedBy == partners.ByFile || setupView{Organisation: o}.Archive() > 0
 	})})
 }

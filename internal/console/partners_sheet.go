@@ -3,6 +3,7 @@ package console
 import (
 	"encoding/pem"
 	"fmt"
+	"io"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -10,7 +11,20 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/sheet"
 )
+
+// partnersDownloadSheet sends the connection sheet as `edigw partners sheet` prints it.
+func (v *visit) partnersDownloadSheet() error {
+	s, err := get[api.Sheet](v, at("partners", v.param("partner"), "sheet"))
+	if err != nil {
+		return err
+	}
+	v.w.Header().Set("Content-Type", "text/markdown; charset=utf-8")
+	v.w.Header().Set("Content-Disposition", `attachment; filename="`+s.Partner+`-connection-sheet.md"`) // an ID needs no quoting
+	_, _ = io.WriteString(v.w, sheet.Markdown(&s))                                                      // fails only if the browser has disconnected
+	return nil
+}
 
 // partnersOurCertificate downloads a certificate from the connection sheet.
 func (v *visit) partnersOurCertificate() error {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,6 +31,12 @@ func (r retentionView) Only(main bool) retentionView {
 		return main != (w.Key == "at_most" || w.Key == "dedup_window" || w.Key == "payloads")
 	})
 	return r
+}
+
+// FromDay returns the day on which the configured periods take full effect, or "" if they have.
+func (r retentionView) FromDay() string {
+	day, _, _ := strings.Cut(r.From, "T")
+	return day
 }
 
 // HasWarning reports whether the partner's deliveries show that one of the view's periods is too short.
@@ -159,20 +166,38 @@ func (v *visit) retention() error {
 	return v.show("retention", r)
 }
 
+// typedPeriod matches a period as the pages print it, or as a number of days.
+var typedPeriod = regexp.MustCompile(`^(\d+|\d{1,2},\d{3})\s*(?:d|days?|(y)(?:ears?)?)?$`)
+
+// shortPeriod returns a typed period in the syntax of the configuration, such as 30d for "30 days". It leaves other text
+// for the parser to refuse.
+func shortPeriod(typed string) string {
+	typed = strings.ToLower(typed)
+	if m := typedPeriod.FindStringSubmatch(typed); m != nil {
+		return strings.ReplaceAll(m[1], ",", "") + cmp.Or(m[2], "d")
+	}
+	for _, key := range []string{"retention.for_good", "retention.no_limit", "never"} {
+		if strings.EqualFold(typed, say(key)) {
+			return "off"
+		}
+	}
+	return typed
+}
+
 // retentionPatch is the merge patch of what the form changes, and the windows that it names, of
 // which nil is one that is to be inherited.
 func (v *visit) retentionPatch(r retentionView) (patch map[string]any, named map[string]*partners.Days, err error) {
 	patch, named = map[string]any{}, map[string]*partners.Days{}
 	documents := map[string]any{}
 	for _, w := range r.Windows {
-		typed := strings.TrimSuffix(strings.ToLower(v.field(w.Key)), "d")
-		if !v.r.Form.Has(w.Key) || typed == w.Own {
+		typed := shortPeriod(v.field(w.Key))
+		if !v.r.Form.Has(w.Key) || typed == shortPeriod(w.Own) {
 			continue
 		}
 		var days *partners.Days
 		if typed != "" {
 			days = new(partners.Days)
-			if days.UnmarshalText([]byte(typed+"d")) != nil && days.UnmarshalText([]byte(strings.ToLower(v.field(w.Key)))) != nil {
+			if days.UnmarshalText([]byte(typed)) != nil {
 				return nil, nil, objection(http.StatusUnprocessableEntity, "retention.bad_days", wordOf("retention.window", w.Key), v.field(w.Key)).About(w.Key)
 			}
 		}
@@ -313,7 +338,7 @@ func (v *visit) changeRetention() error {
 }
 
 // retentionColumns are the periods in the list of partners.
-var retentionColumns = []string{"dedup_window", "payloads", "originals", "documents.invoice", "documents.despatch", "documents.other"}
+var retentionColumns = []string{"at_most", "dedup_window", "payloads", "originals", "documents.invoice", "documents.despatch", "documents.other"}
 
 func (v *visit) retentionPartners() error {
 	list, err := get[api.Page[api.PartnerItem]](v, v.filtered("/partners"))
@@ -326,9 +351,11 @@ func (v *visit) retentionPartners() error {
 		if err != nil {
 			return err
 		}
-		windows := slices.DeleteFunc(retentionWindows(r.InForce), func(w retentionWindow) bool {
-			return !slices.Contains(retentionColumns, w.Key)
-		})
+		windows := retentionWindows(r.Set.Limited())
+		for i, inForce := range retentionWindows(r.InForce) {
+			windows[i].InForce = inForce.Set
+		}
+		windows = slices.DeleteFunc(windows, func(w retentionWindow) bool { return !slices.Contains(retentionColumns, w.Key) })
 		page.Items = append(page.Items, retentionView{PartnerRetention: r, PartnerItem: item, Windows: windows})
 	}
 	return v.show("retention_partners", page)

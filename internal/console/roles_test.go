@@ -139,6 +139,7 @@ var leastRoles = map[string]accounts.Role{
 	"POST /users":                                       accounts.Admin,
 	"GET /users/{person}":                               accounts.Admin,
 	"POST /users/{person}":                              accounts.Admin,
+	"GET /partners/{partner}/sheet/download":            accounts.Viewer,
 	"GET /partners/{partner}/our-certificate":           accounts.Viewer,
 	"GET /setup":                                        accounts.Admin,
 	"POST /setup":                                       accounts.Admin,

@@ -37,6 +37,7 @@ var templateFuncs = template.FuncMap{
 	"roleLabel":       locale.Role, "adjustmentLabel": locale.Adjustment,
 	"sumText": sumText, "capital": capitalised,
 	"invoiceTone": invoiceTone, "quantity": locale.Quantity, "specificationName": specificationName,
+	"isCredit": isCredit, "signed": signed, "isTestDelivery": isTestDelivery,
 	"sentTone": sentTone, "riskTone": riskTone,
 	"deliveryResult": deliveryResult, "erpTone": erpTone, "listedKind": listedKind, "listedNumber": listedNumber,
 	"list":  func(values ...any) []any { return values },

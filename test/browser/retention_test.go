@@ -70,7 +70,7 @@ func retentionTour(t *testing.T) {
 	b.sees("nothing was saved")
 	b.submit("#windows")
 	b.submit("#confirm")
-	b.sees("400 days 40 days after the grace period This partner", "35 days This partner")
+	b.sees("400 days 40 days from "+b.graceEnd()+" This partner", "35 days This partner")
 
 	b.open("/retention")
 	b.submit("#preview")
@@ -119,7 +119,12 @@ func retentionTour(t *testing.T) {
 	b.submit("#windows", "at_most", "90")
 	b.sees("None → 90 days", "500 days → 90 days", "not recognised as a duplicate", "the law requires")
 	b.submit("#confirm")
-	b.sees("500 days 90 days after the grace period Upper limit")
+	b.sees("500 days 90 days from " + b.graceEnd() + " Upper limit")
 	b.submit("#windows", "at_most", "")
 	b.sees("90 days → 500 days") // the limit has not replaced the partner's own period
+}
+
+// graceEnd returns the day from which the page says that a shorter period applies.
+func (b *browser) graceEnd() string {
+	return eval[string](b, `() => document.querySelector("#windows").innerText.match(/ days from (\d{4}.\d\d.\d\d)/)?.[1] ?? "no day"`)
 }

@@ -203,7 +203,7 @@ func (c *call) showOutbound() error {
 	for _, d := range docs {
 		h := &d.Header
 		detail.Documents = append(detail.Documents, api.OutboundDocument{Index: d.Index, Reference: d.Reference, Class: h.Class,
-			Type: h.MessageType, Number: h.Number, IssueDate: h.IssueDate, Amount: outbound.AmountOf(h), Currency: h.Currency,
+			Type: h.MessageType, TypeCode: h.TypeCode, Number: h.Number, IssueDate: h.IssueDate, Amount: outbound.AmountOf(h), Currency: h.Currency,
 			Lines: h.LineCount, Acceptance: d.Acceptance})
 	}
 	return c.reply(http.StatusOK, detail)

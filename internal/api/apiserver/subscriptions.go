@@ -191,8 +191,18 @@ func (c *call) tellSubscription(name string, status int) error {
 			s.Failure = err.Error()
 		}
 	}
+	out := subscriptionOf(c.shownSubscription(s), streams, hold.Held)
+	var stopped []string
+	for _, t := range streams {
+		if out.State != "active" || t.Attempts > 0 || t.Paused != nil {
+			stopped = append(stopped, t.Partner)
+		}
+	}
+	if out.Waiting, err = c.api.queue.WaitingEvents(c.ctx(), name, stopped); err != nil {
+		return err
+	}
 	c.w.Header().Set("ETag", ETag(int64(s.Revision)))
-	return c.reply(status, subscriptionOf(c.shownSubscription(s), streams, hold.Held))
+	return c.reply(status, out)
 }
 
 // readSubscription reads and validates the subscription in the request.

@@ -1,2 +1,2 @@
-// The print button of a document's page.
+// The print button of a document or a connection sheet.
 document.getElementById("print")?.addEventListener("click", () => print());

@@ -45,6 +45,8 @@ documents.notes.other: "{0} notes"
 documents.export: Export, without test documents
 documents.download: Download
 documents.print: Print
+documents.format.evidence: Evidence
+documents.format.held: Download the new file
 documents.format.original: Original
 documents.format.pdf: PDF
 documents.later_pdfs: "The same XML also arrived in other PDFs, whose pages may differ:"
@@ -57,7 +59,7 @@ documents.bad_format: "“{0}” is not a download format. Use original, json, c
 documents.no_ubl: "This document cannot be converted to UBL: {0}. Download it as JSON instead."
 
 documents.test: This is a test document. It has no business effect.
-documents.truncated: This page shows lines and packages {0} to {1} of {2}. The totals cover all lines.
+documents.truncated: This page shows rows {0} to {1} of {2}, with any packages that contain them. The totals cover all lines.
 documents.previous: Previous page
 documents.next: Next page
 documents.show_all: Show the whole document

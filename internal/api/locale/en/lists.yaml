@@ -52,12 +52,12 @@ lists.result.rejected: Rejected
 lists.result.dead: Dead letter
 lists.result.unverified: Not verified
 
-lists.erp: Delivery
+lists.erp: "To your systems:"
 lists.erp.taken: Imported
 lists.erp.posted: Booked
 lists.erp.paid: Paid
 lists.erp.refused: Refused by ERP
-lists.erp.delivered: Delivered
+lists.erp.delivered: Passed on
 lists.erp.pending: Pending
 lists.erp.retrying: Failing
 lists.erp.paused: Paused

@@ -2,7 +2,7 @@
 retention.admin_only: Only an administrator can save this change.
 retention.advice: "Suggested: {0}, because {1}."
 retention.anyway: Data due to be purged even without this change
-retention.bad_days: "{0}: “{1}” is not a period. Enter days from 1 to 36500, or years such as 11y."
+retention.bad_days: "{0}: “{1}” is not a period. Enter up to 100 years, such as 30 days or 10 years."
 retention.by_partner: Retention by partner
 retention.change: "Change retention for {0}"
 retention.choose: These periods are in force. Choose a partner to see all of its periods, or to preview a change.
@@ -21,7 +21,7 @@ retention.from_file: This partner is managed in a file. You can preview a change
 retention.grace.one: "The purge continues to use the old values for a grace period of at least {0} day. During that time, you can undo the change without losing data."
 retention.grace.other: "The purge continues to use the old values for a grace period of at least {0} days. During that time, you can undo the change without losing data."
 retention.held: "A legal hold is in force: this partner's messages, documents and records are not purged."
-retention.hint: Enter days, such as 400, or years, such as 11y. Leave a field empty to use the inherited value. Type “off” to keep documents or lasting records forever.
+retention.hint: Enter a period such as 30 days or 10 years. Leave a field empty to use the inherited value. Type “off” to keep documents or lasting records forever.
 retention.hold_needs_reason: Enter the reason for the legal hold.
 retention.hold_reason: Reason for the legal hold
 retention.hours.one: "{0} hour"
@@ -67,7 +67,7 @@ retention.seen.no_repeat: No retries have been seen.
 retention.seen.no_reuse: No reuse of control references has been seen.
 retention.seen.repeat: "The longest time between a message and its retry was {0}."
 retention.seen.reuse: "The shortest time before a control reference was reused was {0}."
-retention.then: "{0} after the grace period"
+retention.then: "{0} from {1}"
 retention.to_runs: Purge runs
 retention.too_short: "“{0}” would be set to {1}, but this partner has resent messages up to {2} after the original."
 retention.unchanged: These are the current values. Change a value to see a preview.

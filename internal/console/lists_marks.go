@@ -1,0 +1,30 @@
+package console
+
+import (
+	"regexp"
+
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/platform/stagekey"
+)
+
+// isCredit reports whether a type code is that of a credit note.
+func isCredit(typeCode string) bool { return msgtype.EffectOf(typeCode) == msgtype.Credit }
+
+// signed returns a document's total as a list shows it. That of a credit note is negative, whichever sign its sender used.
+func signed(typeCode string, total documents.Number) documents.Number {
+	if isCredit(typeCode) && total.Sign() > 0 {
+		return model.Neg(total)
+	}
+	return total
+}
+
+// testKey matches the key of an interchange that has the test indicator.
+var testKey = regexp.MustCompile(`^(unb|isa):test:`)
+
+// isTestDelivery reports whether a delivery arrived in the testing stage, or is marked as a test.
+func isTestDelivery(d api.JournalEntry) bool {
+	return stagekey.Is(d.MessageID) || testKey.MatchString(d.MessageID) || orZero(orZero(d.Summary).Document).Test
+}
