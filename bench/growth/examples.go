@@ -34,6 +34,9 @@ func parseOperations(document string) (map[string]operation, error) {
 				o.needsETag = o.needsETag || p.Name == "If-Match" && p.Required
 			}
 			for mediaType, content := range described.RequestBody.Content {
+				if content.Example == nil {
+					continue // a file has an example for one of its types
+				}
 				o.mediaType = mediaType
 				if json.Unmarshal(content.Example, &o.example) != nil { // it is no string, but JSON
 					o.example = string(content.Example)

@@ -187,13 +187,16 @@ func (d *doors) readRequests() {
 					body = plain
 				}
 				if body == "" {
-					d.t.Errorf("%s: openapi.json gives no example of the request: what could be sent here?", name)
+					continue // a file has an example for one of its types
 				}
 				// A connection test or an ERP destination must stay on loopback, where the allow-list stops it.
 				if strings.HasSuffix(name, "/test") || strings.HasPrefix(path, "/erp/") {
 					body = strings.NewReplacer("kafka.example", "127.0.0.1", "erp.example", "127.0.0.1").Replace(body)
 				}
 				d.requests[name] = exampleRequest{contentType, body}
+			}
+			if d.requests[name].body == "" {
+				d.t.Errorf("%s: openapi.json gives no example of the request: what could be sent here?", name)
 			}
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/apicheck"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/pgtest"
 )
@@ -45,6 +46,7 @@ func notDurable(url string) string { return pgtest.WithParameters(url, server.As
 
 func serveGatewayOn(t *testing.T, url string, args ...string) *gatewayUnderTest {
 	t.Helper()
+	apicheck.Watch(t)
 	g := &gatewayUnderTest{t: t, dir: t.TempDir(), url: url, log: &testkit.LogBuffer{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	code := make(chan int, 1)

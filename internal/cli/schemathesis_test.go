@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"flag"
 	"os"
 	"os/exec"
@@ -12,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/web"
 )
@@ -31,7 +33,7 @@ func TestTheDocumentAgainstSchemathesis(t *testing.T) {
 			t.Errorf("%v\n%s", err, out)
 		}
 	})
-	args := []string{"--config-file", "testdata/schemathesis/schemathesis.toml", "run", d.at.URL + web.Prefix + "/openapi.json",
+	args := []string{"--config-file", "testdata/schemathesis/schemathesis.toml", "run", strictDocument(t, d), "--url", d.at.URL + web.Prefix,
 		"--checks", "all", "--max-examples", strconv.Itoa(*apiFuzz), "--max-failures", "20"}
 	if *apiFuzz <= 5 {
 		args = append(args, "--seed", "1") // the same requests each time; the long form looks further
@@ -50,4 +52,23 @@ func TestTheDocumentAgainstSchemathesis(t *testing.T) {
 	if strings.Contains(d.log.String(), "request failed") {
 		t.Errorf("the gateway says that something was its own fault:\n%s", d.log)
 	}
+}
+
+// strictDocument saves the served document in the form against which requests are validated, and returns its path. The
+// published form leaves open the schemas that requests share with responses.
+func strictDocument(t *testing.T, d *doors) string {
+	_, served := d.get(web.Prefix + "/openapi.json")
+	document, err := apischema.Parse([]byte(served))
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := json.Marshal(document.Member())
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "openapi.json")
+	if err := os.WriteFile(path, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/testkit/apicheck"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/pgtest"
 )
@@ -33,6 +34,7 @@ func startServer(t *testing.T) *Server {
 }
 
 func testConfig(t *testing.T) Config {
+	apicheck.Watch(t)
 	return Config{
 		ListenConfig:       ListenConfig{Listen: "127.0.0.1:0", OpsListen: "127.0.0.1:0"},
 		DatabaseConfig:     DatabaseConfig{DatabaseURL: pgtest.URL(t)},

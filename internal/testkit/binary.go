@@ -46,7 +46,7 @@ var Releases = []string{FirstRelease, SecondRelease, ThirdRelease, FourthRelease
 // RecordingFixtures reports whether `make fixtures` is running the tests.
 func RecordingFixtures() bool { return os.Getenv("EDIGW_RECORD_FIXTURES") != "" }
 
-// Binary returns the path of edigw built from the working tree.
+// Binary returns the path of edigw built from the working tree. It validates its API responses; see package apicheck.
 //
 // All test packages share the binaries in bin/test, and the go command links them again only if they are stale.
 // The test cache does not see their sources, so run the callers with -count=1.
@@ -85,14 +85,19 @@ func ReleaseBinary(t testing.TB, commit string) string {
 const noDWARF = "-ldflags=-w"
 
 var (
-	current = buildOnce("edigw", func(root, out string) error {
-		return run(root, "go", "build", "-buildvcs=false", noDWARF, "-o", out, "./cmd/edigw")
-	})
-	withFaults = buildOnce("edigw-faults", func(root, out string) error {
-		return run(root, "go", "build", "-buildvcs=false", noDWARF, "-tags", "faults", "-o", out, "./cmd/edigw")
-	})
-	released = releaseBuilds()
+	current    = buildOnce("edigw", func(root, out string) error { return buildChecked(root, out, "") })
+	withFaults = buildOnce("edigw-faults", func(root, out string) error { return buildChecked(root, out, "faults") })
+	released   = releaseBuilds()
 )
+
+// APIViolation begins the line that a binary logs for an API response that the OpenAPI document does not allow.
+const APIViolation = "response violates openapi.json: "
+
+// buildChecked builds the working tree with one more file in package main, which turns on package apicheck.
+func buildChecked(root, out, tags string) error {
+	const overlay = "internal/testkit/apicheck/testdata/overlay.json"
+	return run(root, "go", "build", "-buildvcs=false", noDWARF, "-tags", tags, "-overlay", overlay, "-o", out, "./cmd/edigw")
+}
 
 func releaseBuilds() map[string]func() (string, error) {
 	builds := map[string]func() (string, error){}

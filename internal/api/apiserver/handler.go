@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/backend"
 )
 
 // methods are the HTTP methods that routes can have (RFC 9110 §9, RFC 5789).
@@ -20,6 +21,9 @@ var methods = []string{http.MethodGet, http.MethodHead, http.MethodPost, http.Me
 // is not nil, it responds to a browser that requests a page with no route.
 func (a *Server) Router(unknownPage http.HandlerFunc) *chi.Mux {
 	mux := chi.NewRouter()
+	if observe := backend.TestObserver.Load(); observe != nil {
+		mux.Use(func(next http.Handler) http.Handler { return (*observe)(openAPIText, next) })
+	}
 	mux.Use(a.paced, headers, middleware.GetHead)
 	mux.NotFound(func(w http.ResponseWriter, r *http.Request) {
 		if unknownPage != nil && isForPeople(r) {

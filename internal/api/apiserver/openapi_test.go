@@ -15,7 +15,6 @@ type operation struct {
 }
 
 type describedBody struct {
-	Ref     string `json:"$ref"`
 	Content map[string]struct{ Schema, Example any }
 }
 

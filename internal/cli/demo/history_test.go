@@ -14,10 +14,12 @@ import (
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/cli/demo"
 	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/testkit/apicheck"
 	"github.com/edigw/edigw/pgtest"
 )
 
 func TestHistoryLeavesOpenWorkAndTheRealClock(t *testing.T) {
+	apicheck.Watch(t)
 	ctx, began := t.Context(), time.Now()
 	config, err := demo.Config(pgtest.Dir(t), server.ListenConfig{Listen: "127.0.0.1:0", OpsListen: "127.0.0.1:0"})
 	if err != nil {

@@ -19,6 +19,7 @@ const maxPrinted = 32 << 10
 type Process struct{ *testkit.Process }
 
 // Start starts any program. When the test ends, the process is killed, and its log is printed if the test has failed.
+// An API response of a gateway that violates the OpenAPI document fails the test.
 // A program that needs a graceful shutdown, such as a gateway with embedded PostgreSQL, must be stopped before that.
 func Start(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
@@ -29,10 +30,13 @@ func Start(t testing.TB, cmd *exec.Cmd) *Process {
 	p := &Process{child}
 	t.Cleanup(func() {
 		p.Kill(t)
-		if !t.Failed() {
-			return
+		log := p.Log()
+		for line := range strings.Lines(log) {
+			if strings.HasPrefix(line, testkit.APIViolation) {
+				t.Error(strings.TrimSpace(line))
+			}
 		}
-		if log := p.Log(); log != "" {
+		if t.Failed() && log != "" {
 			t.Logf("log of %s, process %d (%v):\n%s", filepath.Base(cmd.Path), p.Pid(), p.State(),
 				log[max(0, len(log)-maxPrinted):])
 		}

@@ -39,6 +39,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/respond"
 	"github.com/edigw/edigw/internal/payables/suppliers"
+	"github.com/edigw/edigw/internal/testkit/apicheck"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	"github.com/edigw/edigw/internal/transport/source"
 	sourcestore "github.com/edigw/edigw/internal/transport/source/store"
@@ -125,6 +126,7 @@ identifiers: [{qualifier: "14", id: "9520001000027"}]
 // New returns a rig with the partners of Configuration and a token for each role.
 func New(t *testing.T) *Rig {
 	t.Helper()
+	apicheck.Watch(t)
 	r := &Rig{T: t, Pool: pgtest.New(t), Tokens: map[accounts.Role]string{}}
 	ctx := t.Context()
 	log := slog.New(slog.NewTextHandler(&r.Logged, &slog.HandlerOptions{Level: slog.LevelDebug}))
