@@ -87,7 +87,7 @@ func TestDoctorReportsSubscriptionAndSchemaProblems(t *testing.T) {
 	pool := pgtest.Pool(t, url)
 	// Each step changes the database that the previous step left.
 	for _, step := range []struct{ name, sql, check, command string }{
-		{"failing stream", `insert into subscription (name, spec, from_xid) values ('erp', '{}', '1');
+		{"failing stream", `insert into subscription (name, spec, from_xid) values ('erp', '{"from": "now", "types": ["*"]}', '1');
 			insert into subscription_stream (partner_id, subscription, xid, event_id, attempts)
 			values ('acme', 'erp', '1', gen_random_uuid(), 3)`, "subscriptions", "edigw subscriptions show"},
 		{"rejected event", `insert into subscription_event (partner_id, subscription, event_id, event_month, state)

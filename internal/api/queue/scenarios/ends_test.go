@@ -214,7 +214,7 @@ func TestFilesThatLeaveAStrayFolderAreCountedUntilTheyArrive(t *testing.T) {
 func TestABriefFailureOfASourceIsNoRow(t *testing.T) {
 	t.Parallel()
 	r, process := newRig(t), uuid.New()
-	r.MustExec(`insert into source (name, spec) values ('in', '{"name": "in", "kafka": {"topic": "edi"}}')`)
+	r.MustExec(`insert into source (name, spec) values ('in', '{"name": "in", "kafka": {"brokers": ["kafka.example:9092"], "topic": "edi"}}')`)
 	var failed time.Time
 	report := func(failing bool) {
 		if failing {
@@ -256,7 +256,7 @@ func TestABriefFailureOfASourceIsNoRow(t *testing.T) {
 func TestAGatewayThatHasJustStartedDoesNotReportItsSourcesAsNotRunning(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.MustExec(`insert into source (name, spec, changed_at) values ('in', '{"name": "in", "kafka": {"topic": "edi"}}', now() - interval '1 day')`)
+	r.MustExec(`insert into source (name, spec, changed_at) values ('in', '{"name": "in", "kafka": {"brokers": ["kafka.example:9092"], "topic": "edi"}}', now() - interval '1 day')`)
 	id := r.wantRows("source", "high 1")[0].ID
 	if r.notify(); r.events(id) != "" {
 		t.Errorf("events: %q", r.events(id))

@@ -156,7 +156,7 @@ func scenarios() map[string]scenario {
 			fix:   sql(`delete from inbox`)},
 		"source": {stops: true,
 			occur: func(r *rig, name string, n int) {
-				r.exec(`insert into source (name, spec) values ('%s', '{"name": "%[1]s", "kafka": {"topic": "edi"}}') on conflict do nothing;
+				r.exec(`insert into source (name, spec) values ('%s', '{"name": "%[1]s", "kafka": {"brokers": ["kafka.example:9092"], "topic": "edi"}}') on conflict do nothing;
 					insert into source_status (source, process_id, revision, failing, last_error, last_error_at, running_until)
 					values ('%[1]s', gen_random_uuid(), 1, true, 'error %d', now(), now() + interval '1 hour')`, name, n)
 			},

@@ -68,7 +68,7 @@ func (r *rig) exec(format string, args ...any) {
 
 func (r *rig) subscribe(name, types string) {
 	r.exec(`insert into subscription (name, spec, from_xid)
-		values ('%s', '{"name": "%[1]s", "types": ["%s"]}', pg_current_xact_id()) on conflict do nothing`, name, types)
+		values ('%s', '{"name": "%[1]s", "from": "now", "types": ["%s"]}', pg_current_xact_id()) on conflict do nothing`, name, types)
 }
 
 // notify lets both gateways report at the same time, and then one that has restarted.

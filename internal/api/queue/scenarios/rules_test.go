@@ -255,7 +255,7 @@ func TestOneNoisyPartnerHidesNoOtherFailure(t *testing.T) {
 func TestTheIDsOfEarlierReleasesStillApply(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.MustExec(`insert into subscription (name, spec, from_xid) values ('erp', '{"name": "erp"}', pg_current_xact_id());
+	r.MustExec(`insert into subscription (name, spec, from_xid) values ('erp', '{"name": "erp", "from": "now", "types": ["*"]}', pg_current_xact_id());
 		insert into subscription_stream (partner_id, subscription, xid, event_id, attempts)
 		values ('acme', 'erp', '1', gen_random_uuid(), 1), ('bolt', 'erp', '1', gen_random_uuid(), 1);
 		insert into queue_assignment (item_id, person)
