@@ -22,10 +22,7 @@ func Diff(a, b *Interchange, names Names) *Result {
 	if !r.comparable(a, b) {
 		return r
 	}
-	d := &differ{r: r, names: names, syntax: b.Envelope.Syntax, d: dialectOf(b.Envelope.Syntax)}
-	d.o = outliner{d: d.d, seed: maphash.MakeSeed()}
-	d.sameWriting = sameWriting(a.Envelope, b.Envelope)
-	r.syntax, r.names = d.syntax, names
+	d := newDiffer(r, a, b, names)
 	r.Identical = a.Envelope.PayloadSHA256 == b.Envelope.PayloadSHA256 && a.Envelope.PayloadSHA256 != [32]byte{}
 	r.Formatting = writing(a.Envelope, b.Envelope)
 	d.envelope(a, b)
@@ -64,6 +61,37 @@ func Diff(a, b *Interchange, names Names) *Result {
 			quoteNone(short(before.Number)))
 	}
 	return r
+}
+
+// EachMessage calls visit for each message that differs between a and b, with its index on each side, or -1. Unlike Diff, it
+// bounds the listed changes of each message by itself, so that no message can hide the changes of a later one. The
+// result has one message, and no severity or headline. EachMessage does nothing if a side cannot be read.
+func EachMessage(a, b *Interchange, visit func(before, after int, r *Result)) {
+	if !new(Result).comparable(a, b) {
+		return
+	}
+	for _, p := range pairMessages(a, b) {
+		d := newDiffer(&Result{Class: Business}, a, b, Names{})
+		switch {
+		case p.b < 0:
+			d.lone(Removed, &a.Messages[p.a])
+		case p.a < 0:
+			d.lone(Added, &b.Messages[p.b])
+		default:
+			d.message(&a.Messages[p.a], &b.Messages[p.b])
+		}
+		if len(d.r.Messages) > 0 {
+			visit(p.a, p.b, d.r)
+		}
+	}
+}
+
+func newDiffer(r *Result, a, b *Interchange, names Names) *differ {
+	d := &differ{r: r, names: names, syntax: b.Envelope.Syntax, d: dialectOf(b.Envelope.Syntax)}
+	d.o = outliner{d: d.d, seed: maphash.MakeSeed()}
+	d.sameWriting = sameWriting(a.Envelope, b.Envelope)
+	r.syntax, r.names = d.syntax, names
+	return d
 }
 
 // comparable settles what needs no comparison.

@@ -261,10 +261,10 @@ func (d *differ) element(a, b *Segment, v, w Value, at place) Facet {
 		}
 	case !sensitive[f] && (namesAccount(v.Text) || namesAccount(w.Text)):
 		f = Account
-	case f == Quantity && at.line != "" && d.d.isNumber(b.Tag, &w):
+	case f == Quantity && d.d.isNumber(b.Tag, &w):
 		d.t.quantity = quantityWords(at.line, v.Text, w.Text)
 	case f == Date && d.t.date == (textChange{}):
-		d.t.date = textChange{v.Text, w.Text}
+		d.t.date = textChange{ReadableDate(v.Text), ReadableDate(w.Text)}
 	}
 	d.grave(f)
 	if d.listed >= maxChanges {

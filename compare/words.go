@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 )
 
@@ -334,6 +335,8 @@ func (t *tally) say(parts *[]string, facets ...Facet) {
 			*parts = append(*parts, t.segmentWords(f))
 		case f == Quantity && n == 1 && t.quantity != "":
 			*parts = append(*parts, t.quantity)
+		case f == Quantity && n == 1:
+			*parts = append(*parts, "quantity changed")
 		case f == Date && n == 1 && t.date != (textChange{}):
 			*parts = append(*parts, t.date.words("date"))
 		case n > 0:
@@ -344,7 +347,23 @@ func (t *tally) say(parts *[]string, facets ...Facet) {
 
 // quantityWords describes a changed quantity, as in "line 1: quantity 300 → 280".
 func quantityWords(line, before, after string) string {
-	return "line " + short(line) + ": " + textChange{before, after}.words("quantity")
+	words := textChange{before, after}.words("quantity")
+	if line == "" {
+		return words
+	}
+	return "line " + short(line) + ": " + words
+}
+
+// ReadableDate writes CCYYMMDD as CCYY-MM-DD, followed by the time if there is one. It returns any other text unchanged.
+func ReadableDate(text string) string {
+	layouts := map[int][2]string{8: {"20060102", time.DateOnly}, 12: {"200601021504", "2006-01-02 15:04"},
+		14: {"20060102150405", time.DateTime}}
+	if layout, found := layouts[len(text)]; found {
+		if t, err := time.Parse(layout[0], text); err == nil {
+			return t.Format(layout[1])
+		}
+	}
+	return text
 }
 
 func sayWhole(parts *[]string, n [3]int, one, many string) {

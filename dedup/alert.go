@@ -44,6 +44,8 @@ type Alert struct {
 	Assignee   string          `json:"assignee,omitempty"` // the user who is reviewing it
 	Proposed   *Proposed       `json:"proposed,omitempty"` // a decision that awaits approval
 	Decided    *Decided        `json:"decided,omitempty"`  // the last decision applied
+
+	held *heldDetail // parsed from Detail, which can be large, if the alert was read from the database
 }
 
 // heldDetail is the Detail of an alert of kind document.
@@ -59,27 +61,33 @@ type heldDetail struct {
 // a.Class before calling SetHeld.
 func (a *Alert) SetHeld(class string, originals map[int]uuid.UUID) {
 	if b, err := json.Marshal(heldDetail{[]string{a.Class}, class, originals}); err == nil { // cannot fail
-		a.Detail = b
+		a.Detail, a.held = b, nil
 	}
+}
+
+func (a *Alert) heldDetail() *heldDetail {
+	if a.held != nil {
+		return a.held
+	}
+	var d heldDetail
+	if json.Unmarshal(a.Detail, &d) != nil {
+		return &heldDetail{}
+	}
+	return &d
 }
 
 // HeldOriginal returns the posted document that was matched with the held message at the given index, if the match was
 // recorded.
 func (a *Alert) HeldOriginal(message int) (uuid.UUID, bool) {
-	var d heldDetail
-	if json.Unmarshal(a.Detail, &d) != nil {
-		return uuid.Nil, false
-	}
-	id, ok := d.Originals[message]
+	id, ok := a.heldDetail().Originals[message]
 	return id, ok
 }
 
 // HeldClass returns the class of the held documents in an alert of kind "document". Document numbers alone are
 // ambiguous, because an invoice and a despatch advice can have the same number.
 func (a *Alert) HeldClass() string {
-	var d heldDetail
-	if json.Unmarshal(a.Detail, &d) == nil && d.HeldClass != "" {
-		return d.HeldClass
+	if class := a.heldDetail().HeldClass; class != "" {
+		return class
 	}
 	// Alerts stored before held_class existed name the class only as the first word of the headline.
 	class, _, _ := strings.Cut(a.Headline, " ")
@@ -174,6 +182,9 @@ func scanAlert(row pgx.CollectableRow) (*Alert, error) {
 	if d.Decision != "" && decidedAt != nil {
 		d.At = decidedAt.UTC()
 		a.Decided = &d
+	}
+	if a.Kind == KindDocument {
+		a.held = a.heldDetail()
 	}
 	return &a, err
 }

@@ -76,3 +76,62 @@ func QueueDecided(b *pgx.Batch, partner string, alert uuid.UUID, state, why stri
 func QueueHeadline(b *pgx.Batch, partner string, alert uuid.UUID, headline string) {
 	b.Queue(`update drift_alert set headline = $3, updated_at = now() where partner_id = $1 and alert_id = $2`, partner, alert, headline)
 }
+
+// Declined is a proposal that a second user has declined.
+type Declined struct {
+	Decision   string    `json:"decision"`
+	ProposedBy string    `json:"proposed_by"`
+	By         string    `json:"by"`
+	At         time.Time `json:"at"`
+	Note       string    `json:"note,omitempty"`
+}
+
+// PartialDecision is a decision on some of the documents or payloads of an alert.
+type PartialDecision struct {
+	Decided
+	Numbers []string `json:"document_numbers,omitempty"`         // of the first documents that it covers
+	Omitted bool     `json:"document_numbers_omitted,omitempty"` // whether it covers more
+}
+
+// History holds the earlier answers to an alert. Releases before 0.10 recorded them only in the audit log.
+type History struct {
+	Declined *Declined `json:"declined,omitempty"` // the last proposal that was declined
+	// If the alert's documents or payloads were decided separately, the first 100 and the last 100 decisions
+	Partial []PartialDecision `json:"partial_decisions,omitempty"`
+}
+
+// History returns the earlier answers to the alert.
+func (a *Alert) History() (h History) {
+	if json.Unmarshal(a.Detail, &h) != nil {
+		return History{}
+	}
+	return h
+}
+
+// QueueDeclined records that the alert's proposal was declined.
+func QueueDeclined(b *pgx.Batch, partner string, alert uuid.UUID, d Declined) {
+	b.Queue(`update drift_alert set detail = detail || jsonb_build_object('declined', $3::jsonb) where partner_id = $1 and alert_id = $2`,
+		partner, alert, d)
+}
+
+// QueuePartialDecision adds a decision to the alert's history.
+func QueuePartialDecision(b *pgx.Batch, partner string, alert uuid.UUID, d PartialDecision) {
+	b.Queue(`
+		update drift_alert set detail = detail || jsonb_build_object('partial_decisions',
+			case when jsonb_array_length(detail->'partial_decisions') >= 200 then (detail->'partial_decisions') - 100
+				else coalesce(detail->'partial_decisions', '[]') end || jsonb_build_array($3::jsonb))
+		where partner_id = $1 and alert_id = $2`, partner, alert, d)
+}
+
+// QueueDescription replaces the headline of an undecided alert, and the element "difference" of its detail. It does nothing
+// if a decision has been applied since a was read.
+func QueueDescription(b *pgx.Batch, a *Alert, headline string, difference json.RawMessage) {
+	var decided *time.Time
+	if a.Decided != nil {
+		decided = &a.Decided.At
+	}
+	b.Queue(`
+		update drift_alert set headline = $3, detail = detail || jsonb_build_object('difference', $4::jsonb)
+		where partner_id = $1 and alert_id = $2 and decided_at is not distinct from $5
+			and state in ('open', 'in_review', 'awaiting_approval')`, a.Partner, a.ID, headline, difference, decided)
+}

@@ -126,7 +126,7 @@ func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*compariso
 	}
 	d := compare.Diff(a, b, compare.Names{})
 	c := &comparison{with: sha, class: d.Class, severity: d.Severity, words: d.Words(), changes: changesIn(d),
-		shared: difference.OfResend(d)}
+		shared: difference.OfResend(d, a, b)}
 	if d.Class == compare.DifferentDocument {
 		c.fingerprint = held.Fingerprint(p.ic.ContentSHA256)
 	}

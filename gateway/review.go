@@ -138,6 +138,11 @@ func (g *Gateway) applyDecision(ctx context.Context, a *dedup.Alert, d Decision,
 	case x.needsApproval:
 		x.result.State, x.result.Needs = awaitingApproval, errNeedsApproval.Error()
 	}
+	if len(x.stillHeld) > 0 && !x.needsApproval && !d.DryRun {
+		if err := g.describeAgain(ctx, a.ID, true); err != nil { // the decision has taken effect all the same
+			g.Log.ErrorContext(ctx, "failed to update the summary of a drift", "alert_id", a.ID, "err", err)
+		}
+	}
 	x.result.Names = x.names()
 	if x.result.DryRun = d.DryRun; d.DryRun {
 		x.result.Documents = nil // the real run assigns other IDs

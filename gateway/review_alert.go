@@ -17,6 +17,9 @@ import (
 
 const awaitingApproval = "awaiting_approval" // state of an alert with a proposal
 
+// systemName is the name under which the gateway acts by itself.
+const systemName = "edigw"
+
 // Assign assigns an undecided drift alert to a person and marks the alert as in review. An empty name removes the
 // assignment.
 func (g *Gateway) Assign(ctx context.Context, alert uuid.UUID, to string, by Person) (*Ruling, error) {
@@ -46,12 +49,21 @@ func (g *Gateway) WithdrawSeen(ctx context.Context, alert uuid.UUID, proposed *t
 	if err != nil {
 		return nil, err
 	}
-	result, err := g.updateAlert(ctx, alert, by, "drift.withdrawn", func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
+	declines := a.State == awaitingApproval && by.Name != a.Proposed.By && by.Name != systemName
+	action := "drift.withdrawn"
+	if declines {
+		action = "drift.declined"
+	}
+	result, err := g.updateAlert(ctx, alert, by, action, func(tx *pgtx.Tx, a *dedup.Alert) (map[string]any, error) {
 		switch {
 		case a.Proposed == nil:
 			return nil, nothingProposed()
 		case proposed != nil && !proposed.Equal(a.Proposed.At):
 			return nil, proposalReplaced(a.Proposed)
+		}
+		if declines {
+			dedup.QueueDeclined(tx.Batch, a.Partner, a.ID, dedup.Declined{Decision: a.Proposed.Decision, ProposedBy: a.Proposed.By,
+				By: by.Name, At: g.Now().UTC(), Note: note})
 		}
 		a.State = undecidedState(a)
 		dedup.QueueWithdrawal(tx.Batch, a.Partner, a.ID, a.State)

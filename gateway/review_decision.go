@@ -210,6 +210,9 @@ type Ruling struct {
 	DryRun    bool        `json:"dry_run,omitempty"`   // nothing was changed; the counts assume that any required approval is given
 	Basis     string      `json:"basis,omitempty"`     // for a dry run, a digest of the state on which the result is based
 
+	// NeedsConfirmation is set by a dry run of a decision that accepts new payment details, if it lacks their confirmation.
+	NeedsConfirmation bool `json:"needs_confirmation,omitempty"`
+
 	// Reversals counts the superseded and cancelled invoices that the ERP has booked. Their entries must be reversed there.
 	Reversals int `json:"reversals,omitempty"`
 

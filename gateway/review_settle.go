@@ -63,11 +63,14 @@ func (g *Gateway) settleAlert(ctx context.Context, due *recheck.Due) error {
 			return err
 		}
 	}
-	return g.lapseProposal(ctx, a)
+	if err := g.lapseProposal(ctx, a); err != nil || a.Kind != dedup.KindDocument {
+		return err
+	}
+	return g.describeAgain(ctx, a.ID, false)
 }
 
 func (g *Gateway) settlePayload(ctx context.Context, a *dedup.Alert, digest []byte, dryRun bool) error {
-	x := &decisionTask{d: Decision{Digest: digest, By: Person{Name: "edigw"}}, row: &DecisionRow{Kind: a.Kind}, alert: a, settling: true,
+	x := &decisionTask{d: Decision{Digest: digest, By: Person{Name: systemName}}, row: &DecisionRow{Kind: a.Kind}, alert: a, settling: true,
 		reprocessing: reprocessing{g: g, ref: dedup.Ref{Partner: a.Partner, ID: a.MessageID}, owner: g.Partner(a.Partner), dryRun: dryRun}}
 	return x.run(context.WithValue(ctx, unsentAcksKey{}, dryRun), settleTask{x})
 }

@@ -2,10 +2,12 @@ package gateway
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/platform/pgtx"
@@ -46,8 +48,12 @@ func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []out
 	notices := x.partnerNotices(tx, advices)
 	x.renameAlert(tx)
 	x.summarize(len(notices), len(advices))
-	dedup.QueueDecided(tx.Batch, x.ref.Partner, x.alert.ID, x.result.State, string(x.d.Choice)+": "+x.d.Reason,
-		&dedup.Decided{Decision: string(x.d.Choice), By: x.d.By.Name, ApprovedBy: x.approver.Name, Reason: x.d.Reason, Note: x.d.Note})
+	decided := dedup.Decided{Decision: string(x.d.Choice), By: x.d.By.Name, ApprovedBy: x.approver.Name, Reason: x.d.Reason,
+		Note: x.d.Note, At: x.in.now.UTC()}
+	dedup.QueueDecided(tx.Batch, x.ref.Partner, x.alert.ID, x.result.State, string(x.d.Choice)+": "+x.d.Reason, &decided)
+	if x.result.State != "resolved" || x.alert.Decided != nil {
+		dedup.QueuePartialDecision(tx.Batch, x.ref.Partner, x.alert.ID, x.partialDecision(decided))
+	}
 	data := x.eventData()
 	data["state"] = x.result.State
 	events = append(slices.Concat(events, advices, notices), x.g.alertNotice(outbox.AlertDecided, x.in.now, x.owner, x.alert, x.ref.ID, data))
@@ -89,6 +95,16 @@ func (x *decisionTask) closeAlert(ctx context.Context, tx *pgtx.Tx, events []out
 	if x.dryRun {
 		x.readDifferences(ctx, tx)
 	}
+}
+
+// partialDecision describes a decision that covers only some of the alert's messages or payloads.
+func (x *decisionTask) partialDecision(d dedup.Decided) dedup.PartialDecision {
+	names := x.names()
+	partial := dedup.PartialDecision{Decided: d, Omitted: names.CoveredOmitted || len(names.Covered) > maxNamedDocuments}
+	for _, named := range names.Covered[:min(len(names.Covered), maxNamedDocuments)] {
+		partial.Numbers = append(partial.Numbers, compare.Clean(fmt.Sprintf("%.70s", named.Number)))
+	}
+	return partial
 }
 
 func (pl *plan) postings() Postings {

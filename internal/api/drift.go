@@ -55,8 +55,8 @@ type NewDecision struct {
 	Reason   string    `json:"reason" enum:"sent_by_mistake,corrected,number_reused,already_processed,wrong_content,confirmed_with_partner,our_fault,other"`
 	Note     string    `json:"note,omitempty"`    // Required if reason is "other"
 	DryRun   bool      `json:"dry_run,omitempty"` // Preview the result without changing anything
-	// How the alert's payment_details were confirmed with the supplier. The invoices that the decision posts then need
-	// no separate release for these details
+	// How the alert's payment_details were confirmed with the supplier. A decision that accepts new details requires it.
+	// The invoices that the decision posts then need no separate release for these details
 	Confirmation string `json:"confirmation,omitempty" maxLength:"1000"`
 	// The basis value returned by a dry run. The decision is rejected if the state has changed since that dry run
 	Basis string `json:"basis,omitempty"`
@@ -87,6 +87,10 @@ type AlertItem struct {
 	PaymentWarning string `json:"payment_warning,omitempty" enum:"account,account_added,payee,account_removed,bank,holder,means,details,not_compared"`
 	// The cause of an undecided drift, if a partner setting removes it
 	Cause string `json:"cause,omitempty" enum:"$causes"`
+
+	// For an undecided file with several changed documents, each change with its documents. The exceptions come first
+	Summary string `json:"summary,omitempty"`
+	dedup.History
 
 	// Up to three numbers of the held documents, or of the documents posted under the key. Present only in the list of
 	// alerts
@@ -147,6 +151,7 @@ type DriftDetail struct {
 
 	Narrowed        bool                 `json:"-"` // some of the alert's messages are decided or not selected
 	Approvers       []string             `json:"-"`
+	Table           *ChangeTable         `json:"-"` // nil unless several documents have changed
 	Versions        []DocumentComparison `json:"-"` // the documents that differ or, if none does, the equal ones
 	VersionsPartial bool                 `json:"-"` // the payload has messages that Versions does not cover
 	Document        *uuid.UUID           `json:"-"` // the stored document, if the drift is about exactly one

@@ -85,7 +85,7 @@ func driftRow(d api.AlertItem) []string {
 		}
 	}
 	return []string{display.Time(d.Opened), d.ID.String(), orDash(number), d.Partner, orDash(d.Risk), d.Class, stateWord(d.State),
-		strconv.Itoa(d.Receptions), d.Headline, d.MessageID}
+		strconv.Itoa(d.Receptions), cmp.Or(d.Summary, d.Headline), d.MessageID}
 }
 
 func (c *driftList) Run(a *app) error {
@@ -150,7 +150,7 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 		risk = d.Risk + " risk"
 	}
 	_, err := fmt.Fprintf(a.stdout, "Drift %s  %s\n  %s\n  partner %s, message id %s\n  original %s\n  compared %s\n",
-		d.ID, joinDetails(d.Kind, d.Class, risk, stateWord(d.State)), display.Printable(d.Headline), display.Printable(d.Partner),
+		d.ID, joinDetails(d.Kind, d.Class, risk, stateWord(d.State)), display.Printable(cmp.Or(d.Summary, d.Headline)), display.Printable(d.Partner),
 		display.Printable(d.MessageID), orDash(original), d.Compared)
 	if err != nil {
 		return err
@@ -175,8 +175,19 @@ func printDrift(a *app, d *api.DriftDetail, color bool) error {
 	if d.Undecided() { // only some of its messages or payloads have been decided
 		decided, closed = "last partial decision", ""
 	}
+	decisions, declined := decisionText(d.Decided), ""
+	if len(d.Partial) > 0 {
+		var parts []string
+		for _, p := range d.Partial {
+			parts = append(parts, fmt.Sprintf("%s (%s)", decisionText(&p.Decided), orDash(api.PartialNumbers(p))))
+		}
+		decided, decisions = "decided in parts", strings.Join(parts, "; ")
+	}
+	if d.Declined != nil && d.Undecided() {
+		declined = api.DescribeDeclined(d.Declined)
+	}
 	for _, line := range []struct{ title, text string }{{"assigned to", d.Assignee}, {"suggested setting", d.Proposal},
-		{"awaiting approval", proposed}, {decided, decisionText(d.Decided)}, {"closed", closed}, {"interchange",
+		{"declined", declined}, {"awaiting approval", proposed}, {decided, decisions}, {"closed", closed}, {"interchange",
 			several}, {"note", d.Note},
 		{"recommended", recommended}, {"warning", warning}, {"bank details", strings.Join(payees, "; ")}, {"confirmation", d.Confirmation}} {
 		if line.text == "" {

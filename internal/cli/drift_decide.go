@@ -27,7 +27,7 @@ type driftDecide struct {
 	Decision     string    `required:"" placeholder:"WORD" help:"Decision: keep_original, replace, process_as_new, complete or reject_and_notify. For a reused transport message ID, use \"process\" or \"reject\"."`
 	Reason       string    `required:"" placeholder:"CODE" help:"Reason code: sent_by_mistake, corrected, number_reused, already_processed, wrong_content, confirmed_with_partner, our_fault or other."`
 	Note         string    `placeholder:"TEXT" help:"Explanation. Required if the reason is \"other\"."`
-	Confirmation string    `placeholder:"TEXT" help:"How you confirmed the payment details that \"drift show\" prints. The invoice then needs no separate release for them."`
+	Confirmation string    `placeholder:"TEXT" help:"How you confirmed the payment details that \"drift show\" prints. Required to accept new details."`
 	Digest       string    `placeholder:"DIGEST" help:"SHA-256 digest of the payload, if the alert has several payloads."`
 	Payloads     int       `placeholder:"N" help:"Apply the decision to all N held payloads. Allowed only for decisions that do not post documents. Fails if the number of held payloads is no longer N."`
 	MessageIndex []int     `placeholder:"N" help:"Decide only these held messages, as listed by \"drift show\". The others stay held."`

@@ -59,7 +59,25 @@ func (v *visit) driftItems(list []api.AlertItem) []driftItem {
 }
 
 // Words describes what changed.
-func (d driftItem) Words() string { return cmp.Or(d.Headline, wordOf("drift.class", d.Class)) }
+func (d driftItem) Words() string {
+	return cmp.Or(d.Summary, d.Headline, wordOf("drift.class", d.Class))
+}
+
+// Decisions returns the distinct decisions that have been applied, in their order.
+func (d driftItem) Decisions() (decisions []string) {
+	for _, p := range d.Partial {
+		if !slices.Contains(decisions, p.Decision) {
+			decisions = append(decisions, p.Decision)
+		}
+	}
+	if decisions == nil && d.Decided != nil {
+		return []string{d.Decided.Decision}
+	}
+	return decisions
+}
+
+// NumbersOf names the documents of a partial decision.
+func (driftItem) NumbersOf(p dedup.PartialDecision) string { return api.PartialNumbers(p) }
 
 // Warning returns the advice for a payment change.
 func (d driftItem) Warning() string { return locale.PaymentWarning(d.PaymentWarning) }

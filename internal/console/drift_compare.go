@@ -244,6 +244,15 @@ func (d *driftView) compare() error {
 	c := d.v.newComparison(detail.Versions)
 	d.Comparison = &c
 	c.URL, c.Partial, c.Withheld = d.To(), detail.VersionsPartial, detail.Withheld
+	c.Changes = newChanges(detail.Table, func(changed api.ChangedDocument) string {
+		if changed.Index == nil {
+			return ""
+		}
+		return d.ToMessage(*changed.Index)
+	})
+	if c.Changes != nil && d.v.field("view") == "" {
+		c.View = viewDocuments
+	}
 	c.Segments, c.Interchanges, c.Incomplete = detail.Comparison, detail.Interchanges, detail.Incomplete
 	if detail.Note != say("compared.withheld") { // the page has its own words for that
 		c.Note = detail.Note

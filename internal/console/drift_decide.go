@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/ruling"
+	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/outbox"
 )
 
@@ -38,7 +39,8 @@ func driftFormOf(a api.AlertItem) (f decisionForm) {
 		}
 	}
 	isNew := func(c decisionChoice) bool { return c.Value == string(gateway.ProcessAsNew) }
-	if i := slices.IndexFunc(f.Choices, isNew); i > 0 && a.Class == string(compare.DifferentDocument) { // refusing it would lose it
+	isAnother := a.Class == string(compare.DifferentDocument) || difference.In(a.Detail).Number != ""
+	if i := slices.IndexFunc(f.Choices, isNew); i > 0 && isAnother { // refusing it would lose it
 		f.Choices = slices.Concat(f.Choices[i:i+1], f.Choices[:i], f.Choices[i+1:])
 	}
 	return f
@@ -129,12 +131,12 @@ func (v *visit) driftDecide() error {
 	case v.field("seen") != strconv.Itoa(a.Seen):
 		return objection(http.StatusConflict, "drift.error.further")
 	}
-	if err := v.checkConfirmation(a); err != nil {
-		return err
-	}
 	r, err := v.driftDecision(a.ID.String(), v.field("digest"), basis, confirmed)
 	if err != nil {
 		return err
+	}
+	if r.NeedsConfirmation && v.who.SeesPayloads() { // the second page has no field for it
+		return objection(http.StatusUnprocessableEntity, "drift.error.confirmation").About("confirmation")
 	}
 	if r.DryRun {
 		d, err := v.driftView()
@@ -150,18 +152,6 @@ func (v *visit) driftDecide() error {
 		key = "drift.done.proposed"
 	}
 	return v.driftOnward(r, a.Partner, say(key, wordOf("drift.decision", decision), v.driftTaken(a, r)))
-}
-
-// checkConfirmation refuses to accept new bank details without a record of how they were confirmed.
-func (v *visit) checkConfirmation(a driftItem) error {
-	if !a.PaymentChange || !decisionPosts(v.field("decision")) || v.field("confirmation") != "" {
-		return nil
-	}
-	detail, err := v.driftDetail(a.ID.String())
-	if err == nil && detail.PaymentDetails != "" {
-		return objection(http.StatusUnprocessableEntity, "drift.error.confirmation").About("confirmation")
-	}
-	return err
 }
 
 // driftTaken names the documents that were decided and, if the alert has several payloads, the payload.

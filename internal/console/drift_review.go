@@ -76,9 +76,6 @@ func (d *driftView) ToMessage(index any) string {
 	return link(d.v.driftHere(), "message_index", fmt.Sprint(index))
 }
 
-// Selects reports whether the page shows only the held message with this index.
-func (d *driftView) Selects(index int) bool { return slices.Contains(d.Drift.Selected, index) }
-
 // Shown returns the alert with its class, severity and headline taken from the displayed payload rather than from the
 // most severe payload.
 func (d *driftView) Shown() dedup.Alert {
@@ -97,6 +94,8 @@ func (d *driftView) Shown() dedup.Alert {
 // Verdict summarises the changes in the displayed payload in one line.
 func (d *driftView) Verdict() string {
 	switch c := d.Drift.Comparison; {
+	case d.Summary != "" && len(d.Drift.Selected) == 0:
+		return d.Summary
 	case d.Suspected(), c == nil || c.Headline == "" || c.Class == compare.OriginalPurged || d.Drift.Incomplete:
 		return cmp.Or(d.Shown().Headline, wordOf("drift.class", d.Shown().Class))
 	case c.Class == compare.Business && len(c.Messages) == 1 && c.Messages[0].Type != "" && c.Messages[0].BeforeType == "":

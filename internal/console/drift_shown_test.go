@@ -124,7 +124,7 @@ func TestReviewNamesFurtherInterchanges(t *testing.T) {
 func TestReviewFarDownTheList(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
-	older := r.drift("", billed("A", "RE-1", "119.00"), billed("A", "RE-1", "129.00"))
+	older := r.drift("", billed("A", "RE-1", "119.00"), strings.Replace(billed("A", "RE-1", "129.00"), "AAA:10.00", "AAA:11.00", 1))
 	path := r.drift("", billed("B", "RE-2", "1119.00"), billed("B", "RE-2", "1234567.00"))
 	r.One(`insert into drift_alert select (jsonb_populate_record(a, jsonb_build_object('message_id', n::text, 'assignee', 'p. operator',
 		'detail', a.detail - 'difference',

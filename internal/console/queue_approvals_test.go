@@ -223,7 +223,6 @@ func TestChangedAccountTakesOneReview(t *testing.T) {
 
 	decision := api.NewDecision{Decision: "replace", Reason: "corrected", Confirmation: "By phone"}
 	for name, decide := range map[string]func(r reviewer, path string){
-		"not confirmed": func(r reviewer, path string) { r.propose(accounts.Operator, path) },
 		"other details confirmed": func(r reviewer, path string) {
 			r.mustPost(accounts.Operator, path+"/decide", decision, nil)
 			r.MustExec(`update drift_alert set proposed_facts = proposed_facts || '{"details_sha256": "00"}'`)

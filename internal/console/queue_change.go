@@ -1,53 +1,63 @@
 package console
 
 import (
+	"net/http"
 	"slices"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/api/ruling"
 	"github.com/edigw/edigw/internal/doc/identity"
 )
 
-// sharedChange shows the differences that all drifts of a row have, as they appear in one of them.
-type sharedChange struct {
-	*comparisonView
-	Example        workRow
-	PaymentDetails string
-	Confirmation   string // of the proposal
+// changesView is the table of many changed documents, of one file or of a row.
+type changesView struct {
+	*api.ChangeTable
+	HasAmounts bool // some document asks for another amount than its original
+
+	link func(api.ChangedDocument) string
 }
 
-// sharedChangeOf compares the first document of a member with its original, and omits everything that is equal. It returns
-// nil if the original may be another supplier's, because the members of such a row have not been compared by segment.
+// newChanges returns nil if table is nil. link returns the address of a document's own review, or "".
+func newChanges(table *api.ChangeTable, link func(api.ChangedDocument) string) *changesView {
+	if table == nil {
+		return nil
+	}
+	return &changesView{table, slices.ContainsFunc(table.Groups, func(g api.ChangeGroup) bool {
+		return slices.ContainsFunc(g.Rows, func(r api.ChangeRow) bool { return len(r.Differences) > 0 })
+	}), link}
+}
+
+// Link returns the address of a document's own review, or "".
+func (c *changesView) Link(d api.ChangedDocument) string { return c.link(d) }
+
+// Signed formats a difference with its sign.
+func (*changesView) Signed(m documents.Money) string { return ruling.Difference(m) }
+
+// sharedChange describes the drifts of a row.
+type sharedChange struct {
+	Changes        *changesView // nil if the originals may be other suppliers'
+	PaymentDetails string
+	Confirmation   string // of the proposal
+
+	choices []decisionChoice // on the page of one of the drifts
+}
+
+// sharedChangeOf reads the changes of a row, together with one of its members.
 func (v *visit) sharedChangeOf(member workRow) (*sharedChange, error) {
-	detail, err := get[api.DriftDetail](v, at("drift", member.ID))
+	detail, err := ask[api.DriftDetail](v, http.MethodGet, at("drift", member.ID), nil, apiserver.WholeRowHeader, member.ProblemID)
 	if err != nil {
 		return nil, err
 	}
+	c := &sharedChange{PaymentDetails: detail.PaymentDetails, Confirmation: detail.Confirmation,
+		choices: driftFormOf(detail.AlertItem).Choices}
 	ofOtherSupplier := func(s dedup.Suspicion) bool {
 		return s.Code == string(identity.SharedNumber) || s.Earlier != nil && s.Earlier.Partner != detail.Partner
 	}
-	if slices.ContainsFunc(detail.Suspicions, ofOtherSupplier) {
-		return nil, nil
+	if !slices.ContainsFunc(detail.Suspicions, ofOtherSupplier) {
+		c.Changes = newChanges(detail.Table, func(d api.ChangedDocument) string { return at("drift", d.Alert) })
 	}
-	c := v.newComparison(nil)
-	c.View, c.Withheld = viewSide, detail.Withheld
-	number := member.Number
-	if len(detail.Versions) > 0 {
-		d := detail.Versions[0]
-		number = d.Number
-		if d.Rows = slices.DeleteFunc(d.Rows, func(r api.ComparedRow) bool { return !r.Differs }); len(d.Rows) > 0 {
-			c.Documents = append(c.Documents, d)
-		}
-	}
-	if r := detail.Comparison; r != nil && !detail.Withheld {
-		i := slices.IndexFunc(r.Messages, func(m compare.MessageResult) bool {
-			return m.Kind == compare.Changed && compare.Clean(m.Number) == number
-		})
-		if i >= 0 {
-			c.Segments = &compare.Result{Class: compare.Business, Formats: r.Formats, Messages: r.Messages[i : i+1]}
-			c.Table = driftTableOf(c.Segments, false)
-		}
-	}
-	return &sharedChange{&c, member, detail.PaymentDetails, detail.Confirmation}, nil
+	return c, nil
 }

@@ -19,7 +19,12 @@ import (
 // onlyRow returns the one row of the queue that has several members.
 func (r reviewer) onlyRow() api.QueueItem {
 	r.T.Helper()
-	_, items := r.queued(accounts.Viewer, "?causes=grouped")
+	return r.onlyRowOf("")
+}
+
+func (r reviewer) onlyRowOf(kind string) api.QueueItem {
+	r.T.Helper()
+	_, items := r.queued(accounts.Viewer, link("?causes=grouped", "kind", kind))
 	rows := slices.DeleteFunc(items, func(item api.QueueItem) bool { return item.Problem == nil })
 	if len(rows) != 1 {
 		r.T.Fatalf("%d rows have several members: %+v", len(rows), rows)
@@ -45,7 +50,7 @@ func TestANewBankAccountIsConfirmedAndApprovedOnce(t *testing.T) {
 	r.resendWithAccount(3, "NL91ABNA0417164300")
 	r.resendWithAccount(4, newAccount, "::9'FII", "::9++Another seller'FII") // a call to one supplier does not cover it
 	row := r.onlyRow()
-	if row.Summary != "Bank account DE89…3000 → GB82…5432 in 4 invoices" || row.Risk != "critical" {
+	if row.Summary != "Bank account DE89…3000 → NL91…4300 in A-3; bank account DE89…3000 → GB82…5432 in 4 invoices" || row.Risk != "critical" {
 		t.Fatalf("%+v", row)
 	}
 	r.shows(r.open(member), `id="row" href="`+row.Page)
@@ -64,12 +69,12 @@ func TestANewBankAccountIsConfirmedAndApprovedOnce(t *testing.T) {
 
 	approver := reviewer{r.rig, r.sessionOf(accounts.Approver, 0, 0)}
 	r.send(preview, action, "confirmation", "By email")
-	proposals := r.onlyRow()
+	proposals := r.onlyRowOf(api.QueueApproval)
 	approver.send(approver.open(proposals.Page), link("/queue/resolve", "problem", proposals.ID), "decision", api.Decline)
 	r.wantCount("drift_alert where state = 'awaiting_approval'", 0)
 
 	r.send(preview, action, "confirmation", "By phone")
-	proposals = r.onlyRow()
+	proposals = r.onlyRowOf(api.QueueApproval)
 	answer := link("/queue/resolve", "problem", proposals.ID)
 	r.shows(r.open(proposals.Page), `!id="resolve"`, `id="decline"`)
 	r.send(r.open(proposals.Page), answer, "decision", api.ActionApprove)
@@ -125,8 +130,12 @@ func TestARowThatAnEarlierReleaseStoredCanBeDecided(t *testing.T) {
 	for n, reference := range []int{0, 101} {
 		r.drift("", edited(n), edited(reference, fmt.Sprint("OLD-", reference), fmt.Sprint("OLD-", n), "NAD+SU", "FTX+REG+++Kiel'NAD+SU", "UNT+14", "UNT+15"))
 	}
+	r.MustExec(`update drift_alert set detail = detail #- '{difference,shape}'`) // release 0.9
+	if row := r.onlyRow(); row.Summary != "FTX+REG added to 2 invoices" {
+		t.Errorf("the row says %q", row.Summary)
+	}
 	r.MustExec(`update drift_alert set detail = jsonb_set(detail, '{difference}',
-		'{"words": "FTX+REG added", "digest": "00", "class": "invoice", "documents": 1}')`)
+		'{"words": "FTX+REG added", "digest": "00", "class": "invoice", "documents": 1}')`) // release 0.8
 	row := r.onlyRow()
 	r.send(r.open(link(row.Page, "decision", "replace")), link("/queue/resolve", "problem", row.ID))
 	r.wantCount("document where revision = 2", 2)

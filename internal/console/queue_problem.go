@@ -23,7 +23,7 @@ type problemView struct {
 	Rows []workRow
 	Next string // the cursor of the next members
 
-	Change *sharedChange // nil unless the members are drifts with equal differences
+	Change *sharedChange // nil unless the members are drifts in which the same fields differ
 	InFile bool          // the action would change a partner that is managed in a file
 
 	Asked   api.NewQueueResolution
@@ -40,17 +40,29 @@ var suggestedReasons = map[string]string{string(gateway.KeepOriginal): "sent_by_
 // grouped reports whether the row can have several members.
 func (p problemView) grouped() bool { return p.Rows[0].ID != p.Row.ID }
 
-// Decisions returns those that can be taken for all members.
-func (p problemView) Decisions() []string {
+// rowDecision is a decision for all members, with the keyboard shortcut that it has on the page of one drift.
+type rowDecision struct {
+	Value string
+	Key   int
+}
+
+// Decisions returns those that can be taken for all members, in the order of a drift's page.
+func (p problemView) Decisions() (list []rowDecision) {
+	offered := []gateway.Choice{gateway.KeepOriginal, gateway.Replace, gateway.RejectAndNotify}
 	switch {
-	case p.Row.Problem.Action != api.ActionDecide || !p.grouped():
+	case p.Row.Problem.Action != api.ActionDecide || p.Change == nil:
 		return nil
 	case p.Row.Problem.Suggested != "":
-		return []string{p.Row.Problem.Suggested, string(gateway.KeepOriginal)}
+		offered = []gateway.Choice{gateway.KeepOriginal, gateway.Choice(p.Row.Problem.Suggested)}
 	case p.Row.Kind == api.QueueDuplicate:
-		return []string{string(gateway.KeepOriginal), string(gateway.ProcessAsNew), string(gateway.Replace)}
+		offered = []gateway.Choice{gateway.KeepOriginal, gateway.Replace, gateway.ProcessAsNew}
 	}
-	return []string{string(gateway.Replace), string(gateway.KeepOriginal), string(gateway.RejectAndNotify)}
+	for i, c := range p.Change.choices {
+		if slices.Contains(offered, gateway.Choice(c.Value)) {
+			list = append(list, rowDecision{c.Value, decisionForm{}.Key(i)})
+		}
+	}
+	return list
 }
 
 // Causes returns the row's diagnoses. If the page lists the senders, it has each cause once, and leaves the signers to that list.
@@ -115,7 +127,7 @@ func (v *visit) problemPage() error {
 		}
 	}
 	switch decision := v.field("decision"); {
-	case slices.Contains(p.Decisions(), decision):
+	case slices.ContainsFunc(p.Decisions(), func(d rowDecision) bool { return d.Value == decision }):
 		p.Asked.Decision = decision
 		p.Asked.Reason = suggestedReasons[decision]
 	case action == api.ActionApprove && p.grouped() && v.mayApprove(q.Items[0].Proposed.By):
@@ -130,7 +142,7 @@ func (v *visit) problemPage() error {
 		}
 	}
 	if p.Change != nil && p.Result != nil && p.Result.PaymentDetails != "" {
-		p.Change.PaymentDetails = p.Result.PaymentDetails // the form confirms these, and the example may be another seller's
+		p.Change.PaymentDetails = p.Result.PaymentDetails // the form confirms these, and the first member may be another seller's
 	}
 	if p.Result != nil && p.Result.Setting != "" {
 		owner, err := get[api.PartnerDetail](v, at("partners", q.Row.Partner))

@@ -224,7 +224,11 @@ func TestFailuresLeaveTheQueue(t *testing.T) {
 func TestDecidingOpensTheNextItemOfTheQueue(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
-	largest, smallest, middle := r.changedTotal("A", "900.00"), r.changedTotal("B", "200.00"), r.changedTotal("C", "500.00")
+	alsoChanging := func(number, total, from, to string) string { // so that it has a row of its own
+		return r.drift("", billed(number, number, "119.00"), strings.Replace(billed(number, number, total), from, to, 1))
+	}
+	largest := r.changedTotal("A", "900.00")
+	smallest, middle := alsoChanging("B", "200.00", "QTY+47:10", "QTY+47:11"), alsoChanging("C", "500.00", "AAA:10.00", "AAA:11.00")
 	at := link(middle, trailParameter, workTrail{Item: strings.TrimPrefix(middle, "/drift/"), Position: 1, Filters: url.Values{"kind": {api.QueueDrift}}})
 	for _, want := range []string{smallest + "?", largest + "?", "/queue?kind=drift"} {
 		decide := strings.Replace(at, "?", "/decide?", 1)

@@ -94,7 +94,7 @@ var formCases = map[string][]formCase{
 	},
 	"/queue/decline": {
 		{audit: "source.mail_declined", fill: func(r *formRig) filledForm { return r.proposedMail("/queue/decline") }},
-		{audit: "partner.go_live_withdrawn", fill: func(r *formRig) filledForm { return r.requestedGoLive("/queue/decline") }},
+		{audit: "partner.go_live_declined", fill: func(r *formRig) filledForm { return r.requestedGoLive("/queue/decline") }},
 		{audit: "payment.declined", fill: func(r *formRig) filledForm { return r.proposedRelease("/queue/decline") }},
 		{audit: "organisation.switch_declined", fill: func(r *formRig) filledForm { return r.requestedSwitch("/queue/decline") }},
 	},
@@ -107,7 +107,7 @@ var formCases = map[string][]formCase{
 		return form(drift+"/decide", "decision", "keep_original", "reason", "confirmed_with_partner").from(r.open(drift).Body)
 	}}},
 	"/drift/{alert_id}/approve":  {{audit: "drift.approved", fill: func(r *formRig) filledForm { return r.proposedDrift("/approve") }}},
-	"/drift/{alert_id}/withdraw": {{audit: "drift.withdrawn", fill: func(r *formRig) filledForm { return r.proposedDrift("/withdraw") }}},
+	"/drift/{alert_id}/withdraw": {{audit: "drift.declined", fill: func(r *formRig) filledForm { return r.proposedDrift("/withdraw") }}},
 	"/drift/{alert_id}/alone": {{audit: "partner.changed", late: personal, fill: func(r *formRig) filledForm {
 		r.MustExec(`update account set role = 'viewer' where person = 'p. approver'`)
 		return form(r.changedTotal("A", "129.00") + "/alone")

@@ -342,7 +342,7 @@ func TestALateFormNamesTheDecisionAndItsNote(t *testing.T) {
 	r.submit(decline)
 	r.submit(form("/users", "person", "dora", "role", "viewer"))
 	notice := resultOf(r.post(r.Handler, r.sessionOf(accounts.Approver, 0, 0), approval))
-	if !strings.HasPrefix(notice, caution) || !strings.Contains(notice, firstUser+" has "+say("did.partner.go_live_withdrawn")) ||
+	if !strings.HasPrefix(notice, caution) || !strings.Contains(notice, firstUser+" has "+say("did.partner.go_live_declined")) ||
 		!strings.Contains(notice, "“Not tested”") {
 		t.Errorf("the notice is %q", notice)
 	}

@@ -22,6 +22,7 @@ type comparisonView struct {
 	View string
 	All  bool // equal segments are shown too
 
+	Changes   *changesView // nil unless several documents have changed
 	Documents []api.DocumentComparison
 	Partial   bool // Documents does not cover everything that the decision applies to
 	Heads     [2]comparisonHead

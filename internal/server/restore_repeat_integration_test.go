@@ -139,7 +139,10 @@ func TestRestoreReturnsAnAcceptedDuplicateWithItsIDAndRelease(t *testing.T) {
 	s.expect("A released")
 	backups := []string{s.backup(), s.backup()}
 	s.send(trade{reference: 5, number: "A", pieces: 5, account: otherAccount})
-	s.decideDrift("process_as_new")
+	// The API would demand a confirmation, which makes the separate release unnecessary.
+	_, err := s.servers[0].gateway.Decide(t.Context(), gateway.Decision{Choice: gateway.ProcessAsNew, Reason: "number_reused",
+		Alert: uuid.MustParse(s.one(`select alert_id from drift_alert`)), By: gateway.Person{Name: "ann", Role: string(accounts.Admin)}})
+	s.check(err)
 	s.await(`select count(*) from payment where status = 'blocked'`, "1")
 	s.post("/payments/decisions", `{"action": "release", "note": "checked", "confirmation": "by phone", "invoices": [{"document_id": "`+
 		s.one(`select document_id from payment where status = 'blocked'`)+`"}]}`)

@@ -51,7 +51,7 @@ func queueTour(t *testing.T) {
 	controller.open("/")
 	counted(controller.follow, `.side a[href="/queue"]`)
 	counted(controller.follow, `[data-members="30"] a`)
-	controller.sees("2 536.60 EUR 2 622.28 EUR")
+	controller.sees("2536.60 → 2622.28")
 	controller.look("queue-approvals")
 	counted(controller.follow, `#resolve button`)
 

@@ -8,11 +8,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/platform/approval"
 )
 
@@ -56,25 +59,23 @@ func (c *call) decideDrift() error {
 	if d.Digest, err = digestOf(asked.SHA256); err != nil {
 		return err
 	}
-	if text := strings.TrimSpace(asked.Confirmation); text != "" {
-		a, err := c.api.Alerts.Get(c.ctx(), "", id)
-		if err != nil {
-			return err
-		}
-		details, err := c.newPayees(a, d.Digest, d.Messages)
-		if err != nil {
-			return err
-		}
-		if len(details) == 0 && a.Undecided() {
-			text := locale.Say("drift.error.no_details")
-			if c.api.ChecksPayments(a.Partner) {
-				text += locale.Say("drift.error.no_details.payables")
-			}
-			return AsProblem(notAsAsked(text)).About("confirmation")
-		}
-		d.Confirmation = details.confirm(text)
+	a, err := c.api.Alerts.Get(c.ctx(), "", id)
+	if err != nil {
+		return err
 	}
-	return c.ruled(c.api.Gateway.Decide(c.ctx(), d))
+	confirmation := strings.TrimSpace(asked.Confirmation)
+	if confirmation != "" && a.Undecided() && !queue.MayChangePayment(a) && d.Original == uuid.Nil {
+		text := locale.Say("drift.error.no_details")
+		if c.api.ChecksPayments(a.Partner) {
+			text += locale.Say("drift.error.no_details.payables")
+		}
+		return AsProblem(notAsAsked(text)).About("confirmation")
+	}
+	details, err := c.newPayees(a, d)
+	if err != nil {
+		return err
+	}
+	return c.ruled(c.decide(d, details, confirmation))
 }
 
 // settleWait bounds how long the response to a decision waits for the drifts that it settles.

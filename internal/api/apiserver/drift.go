@@ -105,6 +105,7 @@ func alertOf(a *dedup.Alert) api.AlertItem {
 	out.Change, out.PaymentChange = queue.ChangeOf(a), queue.MayChangePayment(a)
 	out.PaymentWarning = queue.PaymentWarningOf(a)
 	out.Cause = queue.CauseOf(a)
+	out.Summary, out.History = queue.SummaryOf(a), a.History()
 	if len(a.Original) == 32 {
 		out.Original = hexOf([32]byte(a.Original))
 	}
@@ -227,8 +228,10 @@ func (c *call) showDrift() error {
 		}
 		out.Risk = described[0].Risk
 		out.Confirmation = queue.ItemOf(a).Confirmation
-		if details, err = c.newPayees(a, digest, out.Selected); err != nil {
-			return err
+		if c.who.SeesPayloads() {
+			if details, err = c.newPayees(a, gateway.Decision{Digest: digest, Messages: out.Selected, Original: out.Named}); err != nil {
+				return err
+			}
 		}
 		out.PaymentDetails, out.PaymentChanges = details.String(), details.describe()
 		if out.Assignees, err = c.assignees(); err != nil {
@@ -257,6 +260,9 @@ func (c *call) showDrift() error {
 	}
 	if c.recorder() != nil {
 		if err := c.compareVersions(a, k, [32]byte(digest), details, &out); err != nil {
+			return err
+		}
+		if err := c.tabulate(a, k, [32]byte(digest), &out); err != nil {
 			return err
 		}
 	}
@@ -305,7 +311,7 @@ func drifted(a *dedup.Alert, k *dedup.Key, d []byte) bool {
 // mayCompare takes the values out for those who may not see them, and notes in
 // the audit log who does.
 func (c *call) mayCompare(a *dedup.Alert, out *api.DriftDetail) error {
-	if out.Comparison == nil && len(out.Versions) == 0 {
+	if out.Comparison == nil && len(out.Versions) == 0 && out.Table == nil {
 		return nil
 	}
 	if !c.who.SeesPayloads() {
@@ -318,6 +324,9 @@ func (c *call) mayCompare(a *dedup.Alert, out *api.DriftDetail) error {
 		return nil
 	}
 	read := map[string]any{"alert_id": a.ID, "payload_sha256": out.Compared}
+	if row := c.r.Header.Get(WholeRowHeader); row != "" && out.Table != nil {
+		read["problem_id"] = row
+	}
 	if out.With != nil {
 		read["compared_with"] = map[string]string{"message_id": out.With.MessageID, "payload_sha256": out.With.SHA256}
 	}

@@ -36,6 +36,9 @@ func (c *call) driftProposal(id uuid.UUID) (*proposal, error) {
 		Proposal: approval.Proposal{Kind: approval.Drift, By: approval.Person{Name: a.Proposed.By}, Since: a.Opened},
 		at:       at,
 		apply: func(_ approval.Person, dryRun bool) (out proposalOutcome, err error) {
+			if err := c.checkConfirmed(a); err != nil {
+				return out, err
+			}
 			out.ruling, err = c.api.Gateway.ApproveSeen(c.ctx(), gateway.Approval{Alert: id, Proposed: &at, By: c.person(), DryRun: dryRun})
 			return out, err
 		},
@@ -144,7 +147,11 @@ func (c *call) goLiveProposal(id uuid.UUID) (*proposal, error) {
 				return out, &api.Problem{Status: http.StatusForbidden, Type: "not-allowed", Detail: locale.Say("stage.refused.role")}
 			}
 			detail := map[string]string{"requested_by": request.By.Name, "note": note}
-			return out, c.changeStage("partner.go_live_withdrawn", p, detail, c.api.Partners.RequestGoLive(p.ID, nil))
+			action := "partner.go_live_declined"
+			if request.By.Name == c.who.Person {
+				action = "partner.go_live_withdrawn"
+			}
+			return out, c.changeStage(action, p, detail, c.api.Partners.RequestGoLive(p.ID, nil))
 		},
 	}, nil
 }

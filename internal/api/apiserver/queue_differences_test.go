@@ -201,8 +201,11 @@ func (c floodClass) flood(t *testing.T, r *webtest.Rig, change fieldChange, firs
 		}
 		return result
 	}
-	if rows[i].PaymentChange && c.plural == "invoices" {
-		asked.PaymentDetails, asked.Confirmation = resolve().PaymentDetails, "By phone"
+	if asked.PaymentDetails = resolve().PaymentDetails; asked.PaymentDetails != "" {
+		asked.Confirmation = "By phone"
+	}
+	if redirects := change.to == "GB82WEST12345698765432" || strings.HasSuffix(change.to, "++Other"); redirects != (asked.Confirmation != "") {
+		t.Errorf("the preview asks to confirm %q", asked.PaymentDetails)
 	}
 	asked.DryRun = false
 	result := resolve()

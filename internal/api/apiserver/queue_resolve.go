@@ -19,7 +19,6 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/difference"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/later"
 	"github.com/edigw/edigw/internal/platform/approval"
 )
@@ -171,29 +170,28 @@ func (c *call) decideMember(item queue.Item, asked *api.NewQueueResolution) (api
 			return leave("queue.effect.later_message", err)
 		}
 	}
-	var details payees
-	if posts && item.PaymentChange {
-		var err error
-		details, err = c.newPayees(item.Alert, d.Digest, nil)
-		shown, confirmation := details.String(), strings.TrimSpace(asked.Confirmation)
-		if asked.DryRun { // the first details are those to confirm
-			asked.PaymentDetails = cmp.Or(asked.PaymentDetails, shown)
+	details, err := c.newPayees(item.Alert, d)
+	if err != nil || posts && item.PaymentChange && stored.Fields == nil {
+		return leave("queue.effect.payment_change", err)
+	}
+	confirmation := ""
+	if details.unconfirmed(d.Choice) == "" {
+		details = nil
+	} else {
+		confirmation = strings.TrimSpace(asked.Confirmation)
+		if asked.DryRun && c.who.SeesPayloads() { // the first details are those to confirm
+			asked.PaymentDetails = cmp.Or(asked.PaymentDetails, details.String())
 		}
-		paysNobody := stored.Class != "" && !msgtype.ClassOf(stored.Class).Payable
-		nothingToConfirm := len(details) == 0 && c.who.SeesPayloads() && (paysNobody || item.PaymentWarning == api.WarnAccountRemoved)
 		switch {
-		case err != nil, stored.Fields == nil, len(details) == 0 && !nothingToConfirm:
-			return leave("queue.effect.payment_change", err)
-		case nothingToConfirm:
+		case !c.who.SeesPayloads():
+			return leave("queue.effect.payment_change", nil)
 		case confirmation == "" && !asked.DryRun:
 			return leave("queue.effect.unconfirmed", nil)
-		case shown != asked.PaymentDetails:
+		case details.String() != asked.PaymentDetails:
 			return leave("queue.effect.other_details", nil)
-		case confirmation != "":
-			d.Confirmation = details.confirm(confirmation)
 		}
 	}
-	r, err := c.api.Gateway.Decide(c.ctx(), d)
+	r, err := c.decide(d, details, confirmation)
 	effect := resolutionOf(item, r)
 	effect.PaymentDetails = details.String()
 	return effect, err
@@ -250,7 +248,7 @@ func resolutionOf(item queue.Item, r *gateway.Ruling) api.QueueResolution {
 		return api.QueueResolution{Examined: 1}
 	}
 	effect := api.QueueResolution{Examined: 1, Posted: r.Posted, Replaced: r.Replaced, Cancelled: r.Cancelled, Held: r.Held,
-		Names: r.Names, Reversals: r.Reversals, Advices: r.Advices, Difference: queue.DescribeDifference(difference.In(item.Alert.Detail))}
+		Names: r.Names, Reversals: r.Reversals, Advices: r.Advices, Difference: queue.DescribeFields(difference.In(item.Alert.Detail))}
 	if r.Notices > 0 && r.Advices == 0 {
 		effect.Untold = 1
 	}

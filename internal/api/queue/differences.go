@@ -20,9 +20,74 @@ import (
 	"github.com/edigw/edigw/internal/platform/approval"
 )
 
-// groupByDifference gives a reason to an alert whose whole difference is known, so that equal alerts are one row. Any other
-// keeps its own row.
-func (s *Search) groupByDifference(item *Item, a *dedup.Alert) {
+// differenceRows collects what the drifts of each row have in common, by partner and reason.
+type differenceRows map[[2]string]*differenceRow
+
+// differenceRow holds the drifts in which the same fields differ.
+type differenceRow struct {
+	variants []*rowVariant
+	byValues map[string]*rowVariant
+	declined *dedup.Declined // the latest
+}
+
+// rowVariant holds those of a row's drifts whose values are the same too.
+type rowVariant struct {
+	difference.Difference
+	numbers []string
+}
+
+func (rows differenceRows) add(item *Item, d difference.Difference, declined *dedup.Declined) *differenceRow {
+	key := [2]string{item.Partner, item.Reason}
+	if rows[key] == nil {
+		rows[key] = &differenceRow{byValues: map[string]*rowVariant{}}
+	}
+	row := rows[key]
+	v := row.byValues[d.Digest]
+	if v == nil {
+		v = &rowVariant{Difference: d}
+		row.byValues[d.Digest] = v
+		row.variants = append(row.variants, v)
+	} else {
+		v.Documents += d.Documents
+	}
+	if len(v.numbers) < difference.MaxNumbers && d.Documents == 1 && item.Number != "" {
+		v.numbers = append(v.numbers, compare.Clean(item.Number))
+	}
+	if declined != nil && (row.declined == nil || declined.At.After(row.declined.At)) {
+		row.declined = declined
+	}
+	return row
+}
+
+// describe words the row. If nearly all its documents have the same values, it names the others first.
+func (row *differenceRow) describe(s *Search) string {
+	variants := slices.Clone(row.variants)
+	slices.SortStableFunc(variants, func(a, b *rowVariant) int { return a.Documents - b.Documents })
+	merge := func(list []*rowVariant) (d difference.Difference, numbers []string) {
+		d, numbers = list[0].Difference, slices.Clone(list[0].numbers)
+		for _, v := range list[1:] {
+			d = d.Merge(v.Difference)
+			numbers = append(numbers, v.numbers...)
+		}
+		return d, numbers
+	}
+	all, _ := merge(variants)
+	usual := variants[len(variants)-1]
+	if !difference.IsException(all.Documents-usual.Documents, all.Documents) {
+		return s.describeRow(all)
+	}
+	others, numbers := merge(variants[:len(variants)-1])
+	changes := DescribeDifference(others)
+	if changes == DescribeDifference(usual.Difference) {
+		changes = locale.Say("changes.unlike", changes)
+	}
+	return locale.Say("queue.row.segments", changes, nameDocuments(all.Class, others.Documents, numbers)) + "; " +
+		lowered(s.describeRow(usual.Difference))
+}
+
+// groupByDifference gives a reason to an alert whose whole difference is known, so that those in which the same fields differ
+// are one row. Any other keeps its own row.
+func (s *Search) groupByDifference(rows differenceRows, item *Item, a *dedup.Alert) {
 	d := difference.In(a.Detail)
 	compared := d.Fields != nil && item.PaymentWarning != api.WarnNotCompared
 	if !d.Known() || a.DigestsSeen() != 1 || item.PaymentChange && !compared && (d.Partner == "" || item.Proposed != nil) {
@@ -32,26 +97,95 @@ func (s *Search) groupByDifference(item *Item, a *dedup.Alert) {
 	if d.Fields != nil {
 		item.Reason += fmt.Sprint(item.Test, item.PaymentChange, doubtsOf(a))
 	}
-	// The headline of a held document names only the facts that identify it, but it words amounts better.
+	// A headline names fewer fields, but it words amounts better.
 	changesAmounts := slices.ContainsFunc(a.Review().Changes, mayChangeSum)
-	if a.Kind == dedup.KindDocument && d.Partner == "" && d.Number == "" && !changesAmounts && doubtsOf(a) == nil {
+	renumbered := a.Kind != dedup.KindDocument && slices.ContainsFunc(d.Fields, func(f difference.Field) bool { return f.Number })
+	if d.Partner == "" && d.Number == "" && d.Shares == nil && !changesAmounts && !renumbered && doubtsOf(a) == nil {
 		item.Summary = DescribeDifference(d)
 	}
-	item.documents = d.Documents
-	item.summarise = func(documents int) string { return s.describeRow(d, documents) }
-	if p := item.Proposed; p != nil {
-		item.formerReason = item.Reason
-		item.Reason += fmt.Sprintf("%q", []string{p.Decision, p.By, p.Reason, p.Note}) // the approver sees these once
-		if c := approval.ConfirmationIn(p.Facts); c.Text != "" {
-			item.Reason += fmt.Sprintf("%q", c)
+	p := item.Proposed
+	if p == nil {
+		row := rows.add(item, d, a.History().Declined)
+		item.summarise = func(int) string { return withDeclined(row.describe(s), row.declined) }
+		if d.Number != "" {
+			item.suggested = gateway.ProcessAsNew
 		}
-		item.action = api.ActionApprove
-		item.summarise = func(documents int) string {
-			return locale.Say("queue.row.proposal", locale.Word("drift.decision", p.Decision), s.describeRow(d, documents))
-		}
-	} else if d.Number != "" {
-		item.suggested = gateway.ProcessAsNew
+		return
 	}
+	item.formerReason = item.Reason
+	item.Reason += fmt.Sprintf("%q", []string{p.Decision, p.By, p.Reason, p.Note}) // the approver sees these once
+	if c := approval.ConfirmationIn(p.Facts); c.Text != "" {
+		item.Reason += fmt.Sprintf("%q", c)
+	}
+	item.action = api.ActionApprove
+	row := rows.add(item, d, nil)
+	item.summarise = func(int) string {
+		return locale.Say("queue.row.proposal", locale.Word("drift.decision", p.Decision), row.describe(s))
+	}
+}
+
+// withDeclined adds to a summary who has declined a proposal, if anybody has.
+func withDeclined(summary string, d *dedup.Declined) string {
+	if d == nil {
+		return summary
+	}
+	return summary + " · " + api.DescribeDeclined(d)
+}
+
+// SummaryOf says which documents of an undecided file have which change, with the exceptions first, as in "Bank account
+// DE89…3000 → GB82…5432 in I33; due date 1 January → 1 February in 40 invoices". It returns "" if the headline says more.
+func SummaryOf(a *dedup.Alert) string {
+	d := difference.In(a.Detail)
+	if d.Shares == nil || !a.Undecided() || a.DigestsSeen() != 1 || doubtsOf(a) != nil && !d.HasException() {
+		return ""
+	}
+	var parts []string
+	for shares := d.Shares; len(shares) > 0; {
+		first := shares[0]
+		n := slices.IndexFunc(shares, func(s difference.Share) bool {
+			return s.Documents != first.Documents || !slices.Equal(s.Numbers, first.Numbers)
+		})
+		if n < 0 {
+			n = len(shares)
+		}
+		var own difference.Difference
+		for _, s := range shares[:n] {
+			own.Fields = append(own.Fields, s.Field)
+		}
+		changes := DescribeDifference(own)
+		if first.Unlike && first.Field.Before == "" {
+			changes = locale.Say("changes.unlike", changes)
+		}
+		if len(parts) > 0 {
+			changes = lowered(changes)
+		}
+		parts = append(parts, locale.Say("queue.row.segments", changes, nameDocuments(d.Class, first.Documents, first.Numbers)))
+		shares = shares[n:]
+	}
+	if len(parts) > maxDescribed {
+		return locale.Say("queue.field.more", strings.Join(parts[:maxDescribed], "; "))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// nameDocuments lists the numbers of n documents if they are few and known, and otherwise counts the documents.
+func nameDocuments(class string, n int, numbers []string) string {
+	if n <= difference.MaxNumbers && len(numbers) == n && !slices.Contains(numbers, "") {
+		return strings.Join(numbers, ", ")
+	}
+	if locale.Optional("queue.row.class."+class+".one") == "" {
+		class = "generic"
+	}
+	return locale.Count("queue.row.class."+class, n)
+}
+
+// lowered undoes the capital at the start of a description. Tags and abbreviations keep their case.
+func lowered(text string) string {
+	word, _, _ := strings.Cut(text, " ")
+	if len(word) < 2 || word[1:] != strings.ToLower(word[1:]) || strings.ContainsAny(word, "+*/0123456789") {
+		return text
+	}
+	return strings.ToLower(word) + text[len(word):]
 }
 
 // doubtsOf returns the reasons for a hold that go beyond the changed content, and can call for another decision.
@@ -70,13 +204,9 @@ func doubtsOf(a *dedup.Alert) (doubts []string) {
 	return slices.Compact(doubts)
 }
 
-// describeRow words a difference that n documents have.
-func (s *Search) describeRow(d difference.Difference, n int) string {
-	class := d.Class
-	if locale.Optional("queue.row.class."+class+".one") == "" {
-		class = "generic"
-	}
-	documents := locale.Count("queue.row.class."+class, n)
+// describeRow words a difference that several documents have.
+func (s *Search) describeRow(d difference.Difference) string {
+	documents := nameDocuments(d.Class, d.Documents, nil)
 	only := func(kind compare.Kind) bool {
 		return d.Fields != nil && !d.More && !slices.ContainsFunc(d.Fields, func(f difference.Field) bool { return f.Kind != kind })
 	}
@@ -111,13 +241,36 @@ func DescribeDifference(d difference.Difference) string {
 	if d.More || len(parts) > maxDescribed {
 		text = locale.Say("queue.field.more", text)
 	}
+	return capitalised(text)
+}
+
+// DescribeFields is like DescribeDifference, but says only what all drifts of the difference's row have in common.
+func DescribeFields(d difference.Difference) string {
+	if d.Shape != "" {
+		d.Fields = d.Causes()
+	}
+	return DescribeDifference(d)
+}
+
+func capitalised(text string) string {
 	_, size := utf8.DecodeRuneInString(text)
 	return strings.ToUpper(text[:size]) + text[size:]
 }
 
+// NameField words a change without its line and values, as in "Due date changed".
+func NameField(f difference.Field) string {
+	f.Line, f.Before, f.After = "", "", ""
+	return capitalised(describeField(f))
+}
+
 func describeField(f difference.Field) string {
-	if f.Zeros {
+	switch {
+	case f.Zeros:
 		return locale.Say("queue.field.zeros." + string(f.Kind))
+	case f.Facet == difference.WholeDocument:
+		return locale.Say("changes.whole_document." + string(f.Kind))
+	case f.Facet == difference.Unlisted:
+		return locale.Say("changes.unlisted")
 	}
 	label := labelOf(f)
 	if rest := label[min(1, len(label)):]; rest == strings.ToLower(rest) && label != f.Segment { // tags and abbreviations keep their case
@@ -145,9 +298,9 @@ func labelOf(f difference.Field) string {
 		return locale.Say("documents.number")
 	case f.Facet == compare.Account:
 		return locale.Say("documents.account")
-	case f.Facet == compare.Line:
+	case f.Facet == compare.Line && f.Line != "":
 		return locale.Say("drift.line", f.Line)
-	case f.Facet == compare.Package, f.Facet == compare.Allowance:
+	case f.Facet == compare.Line, f.Facet == compare.Package, f.Facet == compare.Allowance:
 		return locale.Word("queue.change", f.Facet)
 	case roleOf(f.Segment, f) != "":
 		return roleOf(f.Segment, f)
@@ -196,13 +349,13 @@ func roleOf(segment string, f difference.Field) string {
 	return cmp.Or(locale.Optional("queue.field."+list.texts+"."+role), locale.Word("documents."+list.texts, role))
 }
 
-// describeDates omits the year, and the first month, if both dates have the same. It returns other values unchanged.
+// describeDates omits the year, and the first month, if both dates have the same. It adds no words to other values.
 func describeDates(before, after string) (string, string) {
 	a, errBefore := time.Parse("20060102", strings.ReplaceAll(before, "-", ""))
 	b, errAfter := time.Parse("20060102", strings.ReplaceAll(after, "-", ""))
 	switch {
 	case errBefore != nil || errAfter != nil:
-		return before, after
+		return compare.ReadableDate(before), compare.ReadableDate(after)
 	case a.Year() != b.Year():
 		return a.Format("2 January 2006"), b.Format("2 January 2006")
 	case a.Month() != b.Month():

@@ -49,6 +49,7 @@ func ItemOf(a *dedup.Alert) Item {
 		item.Number, item.More = a.Documents[0], len(a.Documents)-1
 		item.Summary = strings.TrimPrefix(item.Summary, a.HeldClass()+" "+item.Number+" changed: ") // the row shows the number
 	}
+	item.Summary = cmp.Or(SummaryOf(a), item.Summary)
 	if n := a.DigestsSeen(); n > 1 && a.Kind != dedup.KindDocument { // the row's number and amount are those of one payload
 		key := "queue.several_payloads"
 		if a.Kind == dedup.KindTransport {

@@ -12,6 +12,7 @@ import (
 )
 
 func findDrifts(ctx context.Context, s *Search) (err error) {
+	rows := differenceRows{}
 	for a := range Records(&err, func(last *dedup.Alert) ([]*dedup.Alert, error) {
 		return s.Alerts.List(ctx, dedup.AlertFilter{State: dedup.Undecided, Partner: s.scope.Partner, Before: last.ID, Limit: PageSize})
 	}) {
@@ -26,7 +27,10 @@ func findDrifts(ctx context.Context, s *Search) (err error) {
 			item.Count = item.Payloads
 			item.summarise = func(int) string { return summary }
 		} else {
-			s.groupByDifference(&item, a)
+			s.groupByDifference(rows, &item, a)
+		}
+		if item.Proposed == nil {
+			item.Summary = withDeclined(item.Summary, a.History().Declined)
 		}
 		s.Add(item)
 	}

@@ -260,6 +260,7 @@ func faultWords(receipt gateway.InterchangeReceipt, f gateway.Finding) string {
 		return words + " " + receipt.Documents[i].Type
 	}
 	if tag := orZero(f.Location).Tag; serviceTag.MatchString(tag) {
+		words = strings.TrimPrefix(words, strings.ToLower(tag)+" ") // as in unt-count-mismatch
 		return locale.Say("queue.row.fault_in", words, tag)
 	}
 	return cmp.Or(words, locale.Say("queue.row.unreadable"))

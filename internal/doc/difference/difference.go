@@ -1,5 +1,5 @@
 // Package difference identifies the ways in which many held documents can differ from their originals for one cause. Alerts
-// with the same difference are one row of the work queue, and one decision covers them.
+// in which the same fields differ are one row of the work queue, and one decision covers them.
 package difference
 
 import (
@@ -12,8 +12,8 @@ import (
 	"github.com/edigw/edigw/compare"
 )
 
-// Difference is the whole difference of some documents from their originals. The zero value means that it is not known
-// to be shared, so the alert needs a review of its own.
+// Difference is the whole difference of some documents from their originals. Without a Digest, it is not known to be
+// shared, so the alert needs a review of its own.
 type Difference struct {
 	Words     string `json:"words,omitempty"`   // names what differs, as in "FTX+REG added", without its values
 	Digest    string `json:"digest"`            // of the values
@@ -25,15 +25,72 @@ type Difference struct {
 	// Fields is set if the documents were compared by segment, except by release 0.8. More says that it omits some changes.
 	Fields []Field `json:"fields,omitempty"`
 	More   bool    `json:"more,omitempty"`
+	// Shape is a digest of the changed fields, without their values and lines. Releases before 0.10 stored none.
+	Shape string `json:"shape,omitempty"`
+	// Shares says which of several documents have which change, with the exceptions first.
+	Shares []Share `json:"shares,omitempty"`
+
+	changes []change // of one document, with all values
 }
 
-// Key is equal for equal differences, however many documents have them.
+// Key is equal for the differences that are one row, however many documents have them.
 func (d Difference) Key() string {
+	if d.Shape != "" {
+		return fmt.Sprintf("%q", []string{d.Shape, d.Class})
+	}
 	return fmt.Sprintf("%q", []string{d.Words, d.Digest, d.Partner, d.Class})
 }
 
-// Known reports whether d is not the zero value.
+// Known reports whether the same fields differ in all documents, and nothing else does.
 func (d Difference) Known() bool { return d.Digest != "" }
+
+// Compared reports whether d is the difference of one document that was compared by segment.
+func (d Difference) Compared() bool { return d.changes != nil }
+
+// Unshared returns d for an alert that needs a review of its own.
+func (d Difference) Unshared() Difference {
+	return Difference{Class: d.Class, Documents: d.Documents, Shares: d.Shares}
+}
+
+// Merge returns the difference of the documents of d and other, which must have the same Key. It has only the values
+// and lines that they have in common.
+func (d Difference) Merge(other Difference) Difference {
+	merged := d
+	merged.Documents += other.Documents
+	merged.Shares, merged.changes = nil, nil
+	if d.Digest == other.Digest {
+		return merged
+	}
+	merged.Digest = digest([]string{d.Digest, other.Digest})
+	merged.More = d.More || other.More
+	merged.Fields = nil
+	all := slices.Concat(d.Fields, other.Fields)
+	caused := slices.ContainsFunc(all, Field.changesTotals)
+	for _, f := range all {
+		if !slices.Contains(d.Fields, f) || !slices.Contains(other.Fields, f) {
+			for _, g := range all {
+				if g.withoutValues() == f.withoutValues() {
+					f = f.commonWith(g)
+				}
+			}
+		}
+		if !caused || !f.isTotal() {
+			merged.add(f)
+		}
+	}
+	return merged
+}
+
+// Causes returns the fields without their lines and values, and without the totals that follow from others.
+func (d Difference) Causes() (fields []Field) {
+	caused := slices.ContainsFunc(d.Fields, Field.changesTotals)
+	for _, f := range d.Fields {
+		if !caused || !f.isTotal() {
+			fields = append(fields, f.withoutValues())
+		}
+	}
+	return fields
+}
 
 // In returns the difference that is stored in the detail of an alert.
 func In(detail json.RawMessage) Difference {
@@ -44,10 +101,10 @@ func In(detail json.RawMessage) Difference {
 	return stored.Difference
 }
 
-// AddTo returns the detail of an alert with the difference, if that is known.
+// AddTo returns the detail of an alert with the difference, unless that says nothing.
 func (d Difference) AddTo(detail json.RawMessage) json.RawMessage {
 	var fields map[string]json.RawMessage
-	if !d.Known() || json.Unmarshal(detail, &fields) != nil {
+	if !d.Known() && d.Shares == nil || json.Unmarshal(detail, &fields) != nil {
 		return detail
 	}
 	fields["difference"], _ = json.Marshal(d) // strings, numbers and valid JSON always marshal

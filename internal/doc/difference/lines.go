@@ -6,10 +6,10 @@ import (
 	"github.com/edigw/edigw/compare"
 )
 
-// lineChange is a change with its place. value identifies it apart from that place.
+// lineChange is a change with its place. content identifies it apart from that place.
 type lineChange struct {
-	field             Field
-	value, pack, line string
+	change
+	content, pack, line string
 }
 
 // lineTags are the segments that open a line in EDIFACT and X12.
@@ -30,19 +30,20 @@ func mergeEveryLine(m *compare.MessageResult, changes []lineChange) (merged []li
 			continue
 		}
 		if places[c] { // twice in one line
-			count[c.value] = -len(changes)
+			count[c.content] = -len(changes)
 		}
 		places[c] = true
-		count[c.value]++
+		count[c.content]++
 	}
 	listed := map[string]bool{}
 	for _, c := range changes {
-		if places[c] && count[c.value] == lines {
-			if listed[c.value] {
+		if places[c] && count[c.content] == lines {
+			if listed[c.content] {
 				continue
 			}
-			listed[c.value] = true
+			listed[c.content] = true
 			c.pack, c.line, c.field.Line = "", "every", ""
+			c.value.Line, c.value.Package = "", ""
 		}
 		merged = append(merged, c)
 	}

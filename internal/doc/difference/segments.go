@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/shopspring/decimal"
+
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/iban"
@@ -31,35 +33,76 @@ type Field struct {
 	Zeros  bool `json:"zeros,omitempty"`  // Kind says what happened to the leading zeros of that number
 }
 
-// OfSegments returns the difference of a comparison in which every differing message has the same changes, with the same
-// values in the same places. It returns the zero value for any other, and for one that does not list all its changes.
-func OfSegments(r *compare.Result) (d Difference) {
-	if r.Class != compare.Business && r.Class != compare.DifferentDocument || r.Formats != nil || r.Counts.ChangesLeftOut > 0 {
-		return Difference{}
-	}
-	for i := range r.Messages {
-		own := ofMessage(&r.Messages[i])
-		if !own.Known() || i > 0 && own.Key() != d.Key() {
-			return Difference{}
-		}
-		d = own
-		d.Documents = i + 1
-	}
-	return d
+// withoutValues returns the part of f that is the same wherever its field changes.
+func (f Field) withoutValues() Field {
+	f.Line, f.Before, f.After = "", "", ""
+	return f
 }
 
-// OfResend is like OfSegments for two interchanges under one control reference, which may be unrelated.
-func OfResend(r *compare.Result) Difference {
+// commonWith omits the line and the values unless other has the same.
+func (f Field) commonWith(other Field) Field {
+	if f.Line != other.Line {
+		f.Line = ""
+	}
+	if f.Before != other.Before || f.After != other.After {
+		f.Before, f.After = "", ""
+	}
+	return f
+}
+
+// changesTotals reports whether the sums and counts of a document follow from the field.
+func (f Field) changesTotals() bool {
+	return slices.Contains([]compare.Facet{compare.Price, compare.Quantity, compare.Tax, compare.Allowance, compare.Line,
+		compare.Package}, f.Facet)
+}
+
+// isTotal reports whether the field is calculated from others.
+func (f Field) isTotal() bool {
+	isPrepaid := f.Segment == "MOA+113" || strings.HasSuffix(f.Segment, "PrepaidAmount")
+	return !isPrepaid && slices.Contains([]compare.Facet{compare.Total, compare.Due, compare.Amount, compare.Count}, f.Facet)
+}
+
+// OfSegments returns the difference of a comparison. It is known if the same fields differ in every differing message,
+// and the comparison lists all changes.
+func OfSegments(r *compare.Result) Difference {
+	if r.Class != compare.Business && r.Class != compare.DifferentDocument || r.Formats != nil {
+		return Difference{}
+	}
+	if len(r.Messages) == 1 {
+		return ofMessage(&r.Messages[0], r.Counts.ChangesLeftOut == 0)
+	}
+	var table Table
+	for i := range r.Messages {
+		table.Add(r.Messages[i].Number, ofMessage(&r.Messages[i], r.Counts.ChangesLeftOut == 0))
+	}
+	return table.Difference()
+}
+
+// OfResend returns the difference of two interchanges under one control reference. r is their comparison, which says
+// whether they are related.
+func OfResend(r *compare.Result, before, after *compare.Interchange) Difference {
 	if r.Class != compare.Business {
 		return Difference{}
 	}
-	return OfSegments(r)
+	if r.Counts.ChangesLeftOut == 0 {
+		return OfSegments(r)
+	}
+	var table Table
+	compare.EachMessage(before, after, func(_, _ int, one *compare.Result) { table.Add(one.Messages[0].Number, OfSegments(one)) })
+	return table.Difference()
 }
 
-func ofMessage(m *compare.MessageResult) (d Difference) {
-	if m.Kind != compare.Changed {
-		return Difference{}
+// ofMessage returns the difference of one message. complete is false if the comparison may have omitted changes.
+func ofMessage(m *compare.MessageResult, complete bool) (d Difference) {
+	d.Documents = 1
+	if class := msgtype.ClassOfType(m.Type); class != nil {
+		d.Class = class.Name
 	}
+	if m.Kind != compare.Changed {
+		d.changes = []change{{field: Field{Kind: m.Kind, Facet: WholeDocument}, id: string(m.Kind)}}
+		return d
+	}
+	listed := complete
 	later, removed := map[edi.Location]*compare.Segment{}, map[edi.Location]*compare.Segment{}
 	for _, row := range m.Rows {
 		if row.Kind != "" && row.B != nil {
@@ -80,32 +123,75 @@ func ofMessage(m *compare.MessageResult) (d Difference) {
 			s = removed[c.BeforeSegment.Location]
 		}
 		f := fieldOf(m, &c, s)
-		content, complete := contentOf(&c)
-		if !complete {
-			return Difference{}
-		}
+		content, whole := contentOf(&c)
+		complete = complete && whole
+		own := change{field: f, value: valueOf(&c, content), id: fmt.Sprintf("%q %v",
+			[]string{m.Type, string(f.Kind), f.Segment, secondQualifier(s), c.Group, fmt.Sprint(f.Zeros, c.Line != "")},
+			[]int{c.Element, c.Repetition, c.Component})}
 		if f.Zeros || c.Facet == compare.Count && c.Kind != compare.Changed { // each document has its own number and counts
 			content = nil
 		}
-		value := fmt.Sprintf("%q %v %q", []string{m.Type, string(f.Kind), f.Segment, secondQualifier(s), c.Group, c.Item},
-			[]int{c.Element, c.Repetition, c.Component}, content)
-		changes = append(changes, lineChange{f, value, c.Package, c.Line})
+		changes = append(changes, lineChange{own, fmt.Sprintf("%s %q %q", own.id, c.Item, content), c.Package, c.Line})
 	}
 	var values []string
 	for _, c := range mergeEveryLine(m, changes) {
-		values = append(values, fmt.Sprintf("%s %q %q", c.value, c.pack, c.line))
+		values = append(values, fmt.Sprintf("%s %q %q", c.content, c.pack, c.line))
+		d.changes = append(d.changes, c.change)
 		d.add(c.field)
 	}
-	if values == nil {
-		return Difference{}
+	if values == nil || !listed {
+		d.changes = append(d.changes, unlisted)
 	}
-	slices.Sort(values)
-	d.Digest = digest([]string{fmt.Sprintf("%q", values)}) // as one value, so that a repeated change counts
+	if shape := shapeOf(d.changes); values != nil && complete {
+		slices.Sort(values)
+		d.Digest = digest([]string{fmt.Sprintf("%q", values)}) // as one value, so that a repeated change counts
+		d.Shape = shape
+	}
 	d.finish()
-	if class := msgtype.ClassOfType(m.Type); class != nil {
-		d.Class = class.Name
-	}
 	return d
+}
+
+// shapeOf marks the changes that follow from others, and returns a digest of the fields of the others.
+func shapeOf(changes []change) string {
+	caused := slices.ContainsFunc(changes, func(c change) bool { return c.field.changesTotals() })
+	var ids []string
+	for i := range changes {
+		switch c := &changes[i]; {
+		case !caused || !c.field.isTotal():
+			ids = append(ids, c.id)
+		case c.field.Facet == compare.Total || c.field.Facet == compare.Due:
+			c.follows = true
+			ids = append(ids, string(compare.Total)) // whichever totals they are
+		default:
+			c.follows = true
+		}
+	}
+	return digest(ids)
+}
+
+// valueOf returns the values of a change for a table.
+func valueOf(c *compare.Change, content []string) Value {
+	v := Value{Line: c.Line, Package: c.Package, Before: c.Before, After: c.After}
+	switch {
+	case c.Kind == compare.Added:
+		v.Before, v.After = "", strings.Join(content, " ")
+	case c.Kind == compare.Removed:
+		v.Before, v.After = strings.Join(content, " "), ""
+	case c.Facet == compare.Date:
+		v.Before, v.After = compare.ReadableDate(c.Before), compare.ReadableDate(c.After)
+	case hasImpliedDecimals(c.Tag):
+		v.Before, v.After = withCents(c.Before), withCents(c.After)
+	}
+	return v
+}
+
+// withCents writes a number with two implied decimals.
+func withCents(text string) string {
+	n, err := decimal.NewFromString(text)
+	if err != nil || strings.ContainsAny(text, ".eE") {
+		return text
+	}
+	return n.Shift(-2).StringFixed(2)
 }
 
 // add keeps a field, unless it is known or there are enough. A change of payment details is always kept.
@@ -142,7 +228,7 @@ func urgency(f Field) int {
 	return 2
 }
 
-// contentOf returns all values of a change, unless the comparison has cut or omitted some.
+// contentOf returns the values of a change. complete is false if the comparison has cut or omitted some.
 func contentOf(c *compare.Change) (content []string, complete bool) {
 	if c.Kind == compare.Changed || c.Kind == compare.Moved {
 		return []string{c.Before, c.After}, true
@@ -151,13 +237,12 @@ func contentOf(c *compare.Change) (content []string, complete bool) {
 	if only := cmp.Or(c.AfterSegment, c.BeforeSegment); c.Segments == 1 && only != nil {
 		segments = []compare.SegmentText{*only}
 	}
+	complete = c.Segments > 0 && len(segments) == c.Segments
 	for _, s := range segments {
-		if s.Text == "" || strings.HasSuffix(s.Text, "…") {
-			return nil, false
-		}
+		complete = complete && s.Text != "" && !strings.HasSuffix(s.Text, "…")
 		content = append(content, s.Text)
 	}
-	return content, c.Segments > 0 && len(content) == c.Segments
+	return content, complete
 }
 
 var (

@@ -14,28 +14,29 @@ import (
 const invoice = "BGM+380+RE-@+9'DTM+137:20261127:102'DTM+13:20270110:102'FTX+AAI+++Note'RFF+ON:PO-1'NAD+SU+95::9++Acme'FII+RB+DE89370400440532013000'" +
 	"NAD+DP+96::9'TOD+6++DDP'LIN+1++A:SA'QTY+47:10:PCE'LIN+2++B:SA'QTY+47:10:PCE'UNS+S'CNT+2:2'MOA+77:119'"
 
-// between compares two interchanges, each of which has one invoice for each body.
-func between(t *testing.T, before, after []string) *compare.Result {
-	side := func(bodies []string) *compare.Interchange {
-		text := "UNB+UNOC:3+A+B+261128:0914+1'"
-		for i, body := range bodies {
-			text += fmt.Sprintf("UNH+%d+INVOIC:D:96A:UN'%sUNT+%d+%[1]d'", i+1, strings.ReplaceAll(body, "@", fmt.Sprint(i+9)), strings.Count(body, "'")+2)
-		}
-		p := edi.Bytes(fmt.Appendf(nil, "%sUNZ+%d+1'", text, len(bodies)))
-		ic, err := edifact.Reader{}.Split(p, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		b := compare.Builder{Envelope: ic, Payload: p}
-		if err := (edifact.Reader{}).Scan(p, ic, b.Visit); err != nil {
-			t.Fatal(err)
-		}
-		return b.Interchange()
+// sideOf returns an interchange with one invoice for each body.
+func sideOf(t *testing.T, bodies []string) *compare.Interchange {
+	text := "UNB+UNOC:3+A+B+261128:0914+1'"
+	for i, body := range bodies {
+		text += fmt.Sprintf("UNH+%d+INVOIC:D:96A:UN'%sUNT+%d+%[1]d'", i+1, strings.ReplaceAll(body, "@", fmt.Sprint(i+9)), strings.Count(body, "'")+2)
 	}
-	return compare.Diff(side(before), side(after), compare.Names{})
+	p := edi.Bytes(fmt.Appendf(nil, "%sUNZ+%d+1'", text, len(bodies)))
+	ic, err := edifact.Reader{}.Split(p, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b := compare.Builder{Envelope: ic, Payload: p}
+	if err := (edifact.Reader{}).Scan(p, ic, b.Visit); err != nil {
+		t.Fatal(err)
+	}
+	return b.Interchange()
 }
 
-func TestAnyFurtherEditGivesAnotherDifference(t *testing.T) {
+func between(t *testing.T, before, after []string) *compare.Result {
+	return compare.Diff(sideOf(t, before), sideOf(t, after), compare.Names{})
+}
+
+func TestAnEditOfAnyFurtherFieldGivesAnotherDifference(t *testing.T) {
 	shared := strings.Replace(invoice, "20270110", "20270112", 1)
 	variants := []string{shared}
 	for _, at := range regexp.MustCompile(`[+:][^+:']+`).FindAllStringIndex(shared, -1) {
@@ -48,7 +49,8 @@ func TestAnyFurtherEditGivesAnotherDifference(t *testing.T) {
 	for _, variant := range variants {
 		alone := OfSegments(between(t, []string{invoice}, []string{variant}))
 		together := OfSegments(between(t, []string{invoice, invoice}, []string{shared, variant}))
-		if equal := variant == shared; (alone.Key() == key) != equal || together.Known() != equal {
+		sameField := variant == strings.Replace(shared, ":20270112", ":720270112", 1)
+		if equal := variant == shared || sameField; (alone.Key() == key) != equal || together.Known() != equal {
 			t.Errorf("%s: alone %+v, beside an equal message %+v", variant, alone, together)
 		}
 	}
@@ -83,7 +85,7 @@ func TestFieldsHaveNoAddressTextOrAccountNumber(t *testing.T) {
 
 func TestASegmentAddedToEveryLineIsOneDifference(t *testing.T) {
 	const note = "IMD+F++:::Organic'"
-	keyOf := func(lines, withNote int) string {
+	valuesOf := func(lines, withNote int) string {
 		var before, after string
 		for n := range lines {
 			before += fmt.Sprintf("LIN+%d++A%[1]d:SA'QTY+47:10:PCE'", n+1)
@@ -94,12 +96,12 @@ func TestASegmentAddedToEveryLineIsOneDifference(t *testing.T) {
 		if !d.Known() {
 			t.Errorf("%d of %d lines: no difference", withNote, lines)
 		}
-		return d.Key()
+		return d.Digest
 	}
-	if keyOf(1, 1) != keyOf(3, 3) || keyOf(3, 3) != keyOf(30, 30) {
+	if valuesOf(1, 1) != valuesOf(3, 3) || valuesOf(3, 3) != valuesOf(30, 30) {
 		t.Error("the difference depends on the number of lines")
 	}
-	if keyOf(3, 2) == keyOf(3, 3) || keyOf(3, 2) == keyOf(2, 2) {
+	if valuesOf(3, 2) == valuesOf(3, 3) || valuesOf(3, 2) == valuesOf(2, 2) {
 		t.Error("a line without the segment makes no difference")
 	}
 }
@@ -113,5 +115,28 @@ func TestGrossAndNetWeightAreDifferentFields(t *testing.T) {
 	}
 	if keyOf("AAD") == keyOf("AAC") {
 		t.Error("the two changes are one difference")
+	}
+}
+
+func TestAChangeBeyondTheLimitOfAComparisonIsNamedFirst(t *testing.T) {
+	var before, after []string
+	for n := range 600 {
+		lines := ""
+		for line := range 20 {
+			lines += fmt.Sprintf("LIN+%d++A%[1]d:SA'PRI+AAA:25'", line+1)
+		}
+		body := "BGM+380+RE-@+9'FII+RB+DE89370400440532013000'" + lines + "UNS+S'"
+		before = append(before, body)
+		if n == 598 {
+			body = strings.Replace(body, "DE89370400440532013000", "GB82WEST12345698765432", 1)
+		}
+		after = append(after, strings.ReplaceAll(body, ":25", ":26"))
+	}
+	a, b := sideOf(t, before), sideOf(t, after)
+	r := compare.Diff(a, b, compare.Names{})
+	shares := OfResend(r, a, b).Shares
+	if r.Counts.ChangesLeftOut == 0 || len(shares) != 2 || shares[0].Field.Facet != compare.Account ||
+		shares[0].Numbers[0] != "RE-607" || shares[1].Documents != 600 {
+		t.Errorf("%d changes are left out, and the shares are %+v", r.Counts.ChangesLeftOut, shares)
 	}
 }

@@ -26,7 +26,17 @@ type Review struct {
 
 	OriginalEnded bool // an earlier document is no longer live
 
-	Difference difference.Difference // if all messages have the same
+	Messages   []HeldMessage
+	Difference difference.Difference // of all messages; the gateway derives it from theirs
+}
+
+// HeldMessage is one message of a Review.
+type HeldMessage struct {
+	Index      int
+	Number     string
+	Suspicion  identity.Suspicion
+	Original   uuid.UUID             // the partner's own earlier document, if there is one
+	Difference difference.Difference // zero if the check has not compared it
 }
 
 // differenceOf returns the difference of a held message from its live original, if other messages may share it.
@@ -56,13 +66,14 @@ func (x *message) hold(d *posting.Decision, own difference.Difference) {
 	phrase := d.Review.Phrase()
 	review := x.Reviews[class]
 	if review == nil {
-		review = &Review{Originals: map[int]uuid.UUID{}, Phrase: phrase, Difference: own}
+		review = &Review{Originals: map[int]uuid.UUID{}, Phrase: phrase}
 		x.Reviews[class] = review
-	} else if review.Difference.Key() == own.Key() {
-		review.Difference.Documents += own.Documents
-	} else {
-		review.Difference = difference.Difference{}
 	}
+	held := HeldMessage{Index: x.i, Number: x.facts.Number, Suspicion: d.Review.Suspicion, Difference: own}
+	if d.Original.Partner == x.Owner.ID {
+		held.Original = d.Original.ID
+	}
+	review.Messages = append(review.Messages, held)
 	review.merge(&d.Review)
 	review.OriginalEnded = review.OriginalEnded || d.Compared != nil && !d.Compared.Live()
 	if len(review.Suspicions) == maxSuspicions {

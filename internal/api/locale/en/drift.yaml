@@ -65,8 +65,6 @@ drift.no_next: Nothing else in this list needs you.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new payload.
 drift.outdated: Another payload has replaced the original since this drift was opened. The comparison still uses the original payload.
 drift.setting: "This kind of drift has occurred repeatedly. Consider using this setting for the partner:"
-drift.held_messages: Held documents
-drift.all_messages: All
 drift.later: "The partner has sent these messages about the same documents since, so the held version may be outdated:"
 drift.later.message: "{0}: {1}, {2}"
 drift.later.purpose.original: an original
@@ -83,7 +81,6 @@ drift.later.action.post-outdated: which was outdated on arrival
 drift.names.more: "{0}, and others"
 drift.names.unnumbered: (no number)
 drift.several_messages: Several documents of this interchange are held. Decide them together, or select one to decide it alone.
-drift.more_messages: More are listed once these are decided.
 drift.original_cancels: cancellation
 drift.originals: Documents with this number
 drift.several_originals: Another document has this number. To replace that document, or to reissue it after its cancellation, select it first.

@@ -14,7 +14,8 @@ did.drift.messages_approved: approved the proposal
 did.drift.messages_decided: decided its messages
 did.drift.proposed: proposed a decision
 did.drift.settled: settled the drift
-did.drift.withdrawn: withdrawn or declined the proposal
+did.drift.declined: declined the proposal
+did.drift.withdrawn: withdrawn the proposal
 did.effect.resolved: resolved the delivery
 did.erp.arrived: confirmed that the ERP has it
 did.erp.check: had the ERP checked again
@@ -45,7 +46,8 @@ did.outgoing.confirmed: resumed outbound delivery
 did.outgoing.held: paused outbound delivery
 did.partner.changed: changed the partner's settings
 did.partner.go_live_requested: requested to take the partner live
-did.partner.go_live_withdrawn: withdrawn or declined the request to go live
+did.partner.go_live_declined: declined the request to go live
+did.partner.go_live_withdrawn: withdrawn the request to go live
 did.partner.restored: restored a revision of the partner
 did.partner.went_live: taken the partner live
 did.partner_token.issued: issued the token

@@ -150,7 +150,6 @@ queue.ends.heard: When the partner delivers again.
 queue.ends.filled: When the missing interchanges arrive, or you close the gaps.
 queue.selection: Selection
 queue.change_title: What changed
-queue.change_example: "Every document of this row has these differences, and no others. The example is"
 queue.confirmation: Bank details confirmed
 queue.effect.acknowledgements.one: 1 acknowledgement is queued for delivery.
 queue.effect.acknowledgements.other: "{0} acknowledgements are queued for delivery."

@@ -1,0 +1,88 @@
+//go:build integration
+
+package apiserver
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/testkit/webtest"
+)
+
+// file returns n documents in one interchange. edits returns the replacements for each.
+func (c floodClass) file(reference, first, n int, edits func(i int) []string) string {
+	text, _, _ := strings.Cut(c.interchange(reference, 0), "UNH")
+	var messages strings.Builder
+	for i := range n {
+		_, m, _ := strings.Cut(c.interchange(reference, first+i, edits(i)...), "UNH+1+")
+		m, _, _ = strings.Cut(m, "UNT+")
+		fmt.Fprintf(&messages, "UNH+%d+%sUNT+%d+%[1]d'", i+1, m, strings.Count(m, "'")+1)
+	}
+	return fmt.Sprintf("%s%sUNZ+%d+%d'", text, &messages, n, reference)
+}
+
+func TestAFurtherChangeOfAnyFieldIsNamedFirst(t *testing.T) { walkFurtherChanges(t, 5) }
+
+// walkFurtherChanges resends files of n documents with one shared change. The last but one also changes a field of the comparison.
+// TestEqualChangesOfAnyComparedFieldAreOneRow checks that floodClasses has every field.
+func walkFurtherChanges(t *testing.T, n int) {
+	t.Parallel()
+	for _, class := range floodClasses {
+		t.Run(class.plural, func(t *testing.T) {
+			t.Parallel()
+			r := webtest.New(t)
+			server := New(r.Services)
+			r.Handler = server.Router(nil)
+			r.MustApply(strings.Replace(webtest.Configuration, "name: ACME", "name: ACME\ndocuments: {opt_in: [order]}", 1))
+			for i, label := range slices.Sorted(maps.Keys(class.changes)) {
+				change, first := class.changes[label], 1000*(i+1)
+				reference := first
+				if i%2 == 0 && !change.needsReference {
+					reference++
+				}
+				r.Receive("acme", "", class.file(first, first, n, func(int) []string { return nil }))
+				r.Receive("acme", "", class.file(reference, first, n, func(i int) []string {
+					if i == n-2 {
+						return []string{"TOD+6++DDP", "TOD+6++EXW", change.from, change.to}
+					}
+					return []string{"TOD+6++DDP", "TOD+6++EXW"}
+				}))
+				var q api.Queue
+				r.Get(accounts.Viewer, "/queue?causes=grouped&partner=acme", &q)
+				rows := slices.DeleteFunc(q.Items, func(item api.QueueItem) bool { return item.Change == "" })
+				if len(rows) != 1 {
+					t.Fatalf("%s: %d rows", label, len(rows))
+				}
+				number := fmt.Sprint(first + n - 2)
+				exception, shared, _ := strings.Cut(rows[0].Summary, "; ")
+				if !strings.HasPrefix(exception, change.named+" in N-") || !strings.HasSuffix(exception, number) ||
+					shared != fmt.Sprintf("TOD+6 changed in %d %s", n, class.plural) {
+					t.Errorf("%s: the row says %q", label, rows[0].Summary)
+				}
+
+				var page Recorder
+				request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, api.Prefix+"/drift/"+rows[0].ID, nil)
+				if err := server.Invoke(&page, request, accounts.Identity{Person: "dora", Role: accounts.Operator}); err != nil {
+					t.Fatal(err)
+				}
+				for _, release := range page.Releases {
+					release()
+				}
+				groups := page.Value.(api.DriftDetail).Table.Groups
+				top := groups[0].Rows[0]
+				if !groups[0].Exception || len(top.Documents) != 1 || !strings.HasSuffix(top.Documents[0].Number, number) ||
+					top.Values[0].Before == top.Values[0].After || groups[len(groups)-1].Documents != n {
+					t.Errorf("%s: the page begins with %+v", label, groups[0])
+				}
+				r.MustExec(`update drift_alert set state = 'resolved'`)
+			}
+		})
+	}
+}

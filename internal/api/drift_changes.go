@@ -1,0 +1,65 @@
+package api
+
+import (
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api/locale"
+)
+
+// ChangeTable groups many held documents by the fields in which they differ from their originals, with the exceptions first.
+type ChangeTable struct {
+	Groups      []ChangeGroup
+	Differences []documents.Money // by how much the documents ask for more than their originals
+
+	Withheld   bool // the user may not see the values
+	Uncompared bool // some changes are not listed
+	Omitted    int  // the drifts of a row beyond the limit
+}
+
+// ChangeGroup lists the documents in which one field has changed.
+type ChangeGroup struct {
+	Label, Segment string
+	Documents      int
+	Exception      bool // few of the table's documents have the change
+	Rows           []ChangeRow
+}
+
+// ChangeRow lists the documents in which a field has changed in the same way.
+type ChangeRow struct {
+	Values      []ChangedValue `amounts:"keep"` // empty if they are withheld
+	Omitted     int            // further values
+	Documents   []ChangedDocument
+	Differences []documents.Money // of these documents as a whole
+}
+
+// ChangedValue is the content of a field in the original and in the held document.
+type ChangedValue struct{ Place, Before, After string }
+
+// ChangedDocument names a document in a ChangeTable.
+type ChangedDocument struct {
+	Number string
+	Alert  uuid.UUID
+	Index  *int // set if it can be decided apart from the other documents of its alert
+}
+
+// DescribeDeclined says who declined a proposal, and why.
+func DescribeDeclined(d *dedup.Declined) string {
+	text := locale.Say("drift.declined", d.By, locale.Word("drift.decision", d.Decision))
+	if d.Note == "" {
+		return text
+	}
+	return locale.Say("drift.value", text, d.Note)
+}
+
+// PartialNumbers names the documents of a partial decision.
+func PartialNumbers(d dedup.PartialDecision) string {
+	numbers := strings.Join(d.Numbers, ", ")
+	if d.Omitted {
+		return locale.Say("drift.names.more", numbers)
+	}
+	return numbers
+}

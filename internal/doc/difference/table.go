@@ -1,0 +1,202 @@
+package difference
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/edigw/edigw/compare"
+)
+
+// The facets of a Field that are not those of a segment.
+const (
+	WholeDocument compare.Facet = "whole_document" // it was added or removed
+	Unlisted      compare.Facet = "unlisted"       // the changes were not compared by segment, or not all of them
+)
+
+// change is one changed value of a document.
+type change struct {
+	field   Field
+	id      string // identifies the field, but not its line
+	value   Value
+	follows bool // it is a total that follows from another change
+}
+
+var unlisted = change{field: Field{Kind: compare.Changed, Facet: Unlisted}, id: string(Unlisted)}
+
+// Value is the content of a field before and after. Only users who may see payloads may see it.
+type Value struct{ Line, Package, Before, After string }
+
+// Table groups many documents by the fields in which they differ from their originals. The zero value is empty.
+type Table struct {
+	numbers  []string
+	shared   Difference // not known once two documents differ in other fields
+	class    string
+	compared bool // some document was compared by segment
+	caused   int  // the documents with a change from which totals follow
+
+	groups   []*Group
+	byField  map[string]*Group
+	variants map[string]int // the position in its group, by field and values
+}
+
+// Group lists the documents in which one field has changed.
+type Group struct {
+	Field     Field     // with the values that all documents share
+	Variants  []Variant // the rarest first
+	Documents int
+	Follows   bool // the field is a total that follows from other changes
+	Unlike    bool // nearly all other documents have this change too, but with other values
+}
+
+// Variant lists the documents in which a field has changed in the same way.
+type Variant struct {
+	Values    []Value // one for each line in which it has changed
+	Documents []int   // in the order of Table.Add, counted from 0
+
+	field Field
+}
+
+// Share is the part of a Group that is stored with an alert. Every role can read it.
+type Share struct {
+	Field     Field    `json:"field"`
+	Documents int      `json:"documents"`
+	Numbers   []string `json:"numbers"` // of the first MaxNumbers documents
+	Unlike    bool     `json:"unlike,omitempty"`
+}
+
+// MaxNumbers limits the documents that a summary names for one change.
+const MaxNumbers = 3
+
+// Add adds the difference of one document, which is the zero value if it has not been compared.
+func (t *Table) Add(number string, d Difference) {
+	switch {
+	case t.numbers == nil:
+		t.shared, t.class = d, d.Class
+		t.byField, t.variants = map[string]*Group{}, map[string]int{}
+	case t.shared.Known() && d.Known() && t.shared.Key() == d.Key():
+		t.shared = t.shared.Merge(d)
+	default:
+		t.shared = Difference{}
+	}
+	if d.Class != "" && t.class != d.Class {
+		t.class = ""
+	}
+	changes := []change{unlisted}
+	if d.Compared() {
+		changes, t.compared = d.changes, true
+	}
+	if slices.ContainsFunc(changes, func(c change) bool { return c.field.changesTotals() }) {
+		t.caused++
+	}
+	var ids []string
+	byField := map[string][]change{}
+	for _, c := range changes {
+		id := fmt.Sprint(c.id, c.follows)
+		if byField[id] == nil {
+			ids = append(ids, id)
+		}
+		byField[id] = append(byField[id], c)
+	}
+	for _, id := range ids {
+		t.addField(id, byField[id])
+	}
+	t.numbers = append(t.numbers, number)
+}
+
+// addField adds the changes of one field in the next document.
+func (t *Table) addField(id string, changes []change) {
+	g := t.byField[id]
+	if g == nil {
+		g = &Group{Follows: changes[0].follows}
+		t.byField[id] = g
+		t.groups = append(t.groups, g)
+	}
+	v := Variant{field: changes[0].field}
+	for _, c := range changes {
+		v.Values = append(v.Values, c.value)
+		v.field = v.field.commonWith(c.field)
+	}
+	key := fmt.Sprintf("%s %q", id, v.Values)
+	i, known := t.variants[key]
+	if !known {
+		i = len(g.Variants)
+		t.variants[key] = i
+		g.Variants = append(g.Variants, v)
+	}
+	g.Variants[i].Documents = append(g.Variants[i].Documents, len(t.numbers))
+}
+
+// IsException reports whether n of all documents are few enough to be named before the others.
+func IsException(n, all int) bool { return n > 0 && (n == 1 && all > 2 || n*10 <= all) }
+
+// Groups returns the changed fields, with the rarest first and the totals last. A change of payment details that only
+// some documents have precedes all others. If nearly all documents have the same values, the others are a group of their own.
+func (t *Table) Groups() (groups []Group) {
+	for _, g := range t.groups {
+		variants := slices.Clone(g.Variants)
+		slices.SortStableFunc(variants, func(a, b Variant) int { return len(a.Documents) - len(b.Documents) })
+		last := len(variants) - 1
+		if whole := groupOf(variants); IsException(whole.Documents-len(variants[last].Documents), whole.Documents) {
+			others := groupOf(variants[:last])
+			others.Unlike = true
+			groups = append(groups, others)
+			variants = variants[last:]
+		}
+		usual := groupOf(variants)
+		usual.Follows = g.Follows && !IsException(usual.Documents, t.caused)
+		groups = append(groups, usual)
+	}
+	rank := func(g Group) int {
+		switch {
+		case g.Follows:
+			return 2
+		case urgency(g.Field) == 0 && g.Documents*2 <= len(t.numbers):
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(groups, func(a, b Group) int {
+		return cmp.Or(rank(a)-rank(b), a.Documents-b.Documents, urgency(a.Field)-urgency(b.Field))
+	})
+	return groups
+}
+
+func groupOf(variants []Variant) Group {
+	g := Group{Field: variants[0].field, Variants: variants}
+	for _, v := range variants {
+		g.Field = g.Field.commonWith(v.field)
+		g.Documents += len(v.Documents)
+	}
+	return g
+}
+
+// Difference returns the difference of all documents. It is not known to be shared if any of them is an exception.
+func (t *Table) Difference() Difference {
+	d := t.shared
+	if len(t.numbers) < 2 || !t.compared {
+		return d
+	}
+	d.Class, d.Documents = t.class, len(t.numbers)
+	for _, g := range t.Groups() {
+		if g.Follows || len(d.Shares) == maxFields {
+			break
+		}
+		share := Share{Field: g.Field, Documents: g.Documents, Unlike: g.Unlike}
+		for _, v := range g.Variants {
+			for _, i := range v.Documents[:min(len(v.Documents), MaxNumbers-len(share.Numbers))] {
+				share.Numbers = append(share.Numbers, short(t.numbers[i]))
+			}
+		}
+		d.Shares = append(d.Shares, share)
+	}
+	if d.HasException() {
+		return d.Unshared()
+	}
+	return d
+}
+
+// HasException reports whether some documents have a change that others lack.
+func (d Difference) HasException() bool {
+	return slices.ContainsFunc(d.Shares, func(s Share) bool { return s.Documents < d.Documents })
+}
