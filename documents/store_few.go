@@ -23,7 +23,13 @@ func (c *conditions) numbered(prefix string, ignoreCase bool) {
 
 // ordered adds that an order is named of which the index has the documents: those whose
 // reference has at most MaxIndexed bytes.
-func (c *conditions) ordered(reference string) {
+func (c *conditions) ordered(reference string, ignoreCase bool) {
+	if ignoreCase { // through the index document_order_key
+		const key = `regexp_replace(upper(%s collate "C"), '[^A-Z1-9]+', '', 'g')`
+		c.add(fmt.Sprintf(key+" = "+key, "d.order_reference", "?::text")+
+			" and upper(d.order_reference) = upper(?::text) and octet_length(d.order_reference) <= 140", reference, reference)
+		return
+	}
 	c.add("d.order_reference = ? and octet_length(d.order_reference) <= 140", reference)
 }
 
@@ -43,7 +49,7 @@ func (s Store) few(ctx context.Context, f *Filter, look int) (bool, error) {
 		table string
 		add   func(c *conditions)
 	}{
-		{f.ofAnOrder(), "document", func(c *conditions) { c.ordered(f.OrderReference) }},
+		{f.ofAnOrder(), "document", func(c *conditions) { c.ordered(f.OrderReference, f.IgnoreCase) }},
 		{f.NumberPrefix != "", "document", func(c *conditions) { c.numbered(f.NumberPrefix, f.IgnoreCase) }},
 	} {
 		if !by.asked {

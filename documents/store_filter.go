@@ -21,7 +21,7 @@ type Filter struct {
 	Number         string
 	MessageID      string // the interchange key
 	NumberPrefix   string // a prefix of the number
-	IgnoreCase     bool   // NumberPrefix matches in any letter case
+	IgnoreCase     bool   // NumberPrefix and OrderReference match in any letter case, and Batch also in upper or lower case
 	OrderReference string // the order reference in the header; indexed up to 140 bytes
 	SSCC           string // a logistic unit of a despatch advice or invoice
 	Batch          string // a batch or lot number, on any line or package or in the header
@@ -193,7 +193,7 @@ func (f *Filter) conditions() *conditions {
 	}
 	switch {
 	case f.ofAnOrder():
-		c.ordered(f.OrderReference)
+		c.ordered(f.OrderReference, f.IgnoreCase)
 	case f.OrderReference != "":
 		c.add("d.order_reference = ?", f.OrderReference)
 	}

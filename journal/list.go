@@ -51,7 +51,8 @@ type Filter struct {
 	From       *Position // last row of the previous page
 	Limit      int
 
-	Fresh bool // omit duplicates and deliveries that failed verification
+	Fresh         bool // omit duplicates and deliveries that failed verification
+	SameTransport bool // omit the rows that OverNewTransport lists
 
 	Filename     string // in any letter case; other conditions apply only to the next 2,000 rows with that name
 	Number       string // a number stored by QueueSetNumbers, in any letter case
@@ -196,6 +197,8 @@ func (f *Filter) conditions(s *columns.Search) {
 	s.Is(`verdict || ''`, f.Verdict)
 	s.Is(`outcome || ''`, f.Outcome)
 	s.If(f.Fresh, `verdict || '' not in ('duplicate', 'refused')`)
+	s.If(f.SameTransport, `not (select `+overNewTransport+`
+		from (select partner_id, message_id, payload_sha256, transport, delivery_id as id) as d)`)
 	s.If(f.SHA256 != nil, `payload_sha256 = ?`, f.SHA256)
 	if len(f.Of) > 0 {
 		s.If(true, among(s, f.Of))

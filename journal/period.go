@@ -131,18 +131,23 @@ func (r Reader) EachProcessed(ctx context.Context, from, to time.Time, each func
 
 // OverNewTransport returns the duplicates in a period with which an interchange first arrived over another transport.
 func (r Reader) OverNewTransport(ctx context.Context, from, to time.Time) ([]Interchange, error) {
-	const earlier = `from delivery e where e.partner_id = d.partner_id and e.message_id = d.message_id
-		and e.payload_sha256 = d.payload_sha256 and e.delivery_id < d.id and e.verdict <> 'refused'`
 	list, err := columns.Page(ctx, r.Pool, `
 		select partner_id, message_id, payload_sha256, id, 0 from (
 			select partner_id, message_id, payload_sha256, transport, min(delivery_id::text collate "C")::uuid as id from delivery
 			where verdict = 'duplicate' and verdict <> 'first' and delivery_id >= $1 and delivery_id < $2 and message_id is not null
 			group by 1, 2, 3, 4 offset 0) as d
-		where case when exists (select `+earlier+` and e.transport = d.transport offset 0) then false
-			else exists (select `+earlier+` offset 0) end`,
+		where `+overNewTransport,
 		[]any{firstID(from), firstID(to)}, pgx.RowToStructByPos[Interchange])
 	if err != nil {
 		return nil, fmt.Errorf("list duplicates from another transport: %w", err)
 	}
 	return list, nil
 }
+
+const (
+	earlierArrivals = `from delivery e where e.partner_id = d.partner_id and e.message_id = d.message_id
+		and e.payload_sha256 = d.payload_sha256 and e.delivery_id < d.id and e.verdict <> 'refused'`
+	// overNewTransport is true if the interchange of the row d has arrived before, but not over its transport.
+	overNewTransport = `case when exists (select ` + earlierArrivals + ` and e.transport = d.transport offset 0) then false
+		else exists (select ` + earlierArrivals + ` offset 0) end`
+)

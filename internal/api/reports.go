@@ -68,6 +68,14 @@ type PreventedInvoice struct {
 	Alert     *uuid.UUID `json:"alert_id,omitempty"`    // The drift that an operator decided
 }
 
+// SignedAmount returns Amount, negated for a duplicate credit note.
+func (i PreventedInvoice) SignedAmount() documents.Number {
+	if i.CreditNote && i.Category == "duplicate" && i.Amount.Valid() {
+		return documents.NumberOf(i.Amount.Decimal().Neg())
+	}
+	return i.Amount
+}
+
 // Activity holds the volumes of a period by hour or by day.
 type Activity struct {
 	Step     string           `json:"step" enum:"hour,day"`

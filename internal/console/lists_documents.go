@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/uuid"
-
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/msgtype"
@@ -46,62 +44,27 @@ func (v *visit) showDocuments(target string) (err error) {
 	if view.listView, err = loadList[api.DocumentItem](v, documentsKind, target); err != nil {
 		return err
 	}
-	if v.field("versions") == "" {
-		view.Items = currentVersions(view.Items, slices.ContainsFunc(contentFilters, func(name string) bool { return v.field(name) != "" }))
-	}
 	if v.field("q") == "" {
-		view.Export = v.documentsExportURL()
+		view.Export = link(v.filtered("/documents/export", documentsKind.names()...), "cursor", "")
 	}
 	return v.show("documents", view)
 }
 
-// contentFilters can match one version of a document and not another.
-var contentFilters = []string{"q", "number_prefix", "order_reference", "sscc", "batch", "issue_from", "issue_to"}
-
-// currentVersions removes the replaced versions and the cancellation messages, because another row stands for their document.
-// In a search by content, that row may not match, so they stay unless the page has it. A version with an open drift stays
-// unless a live document on the page leads to that drift.
-func currentVersions(page []api.DocumentItem, byContent bool) []api.DocumentItem {
-	listed, cancellers, liveAlerts := map[uuid.UUID]bool{}, map[uuid.UUID]bool{}, map[uuid.UUID]bool{}
-	for _, d := range page {
-		listed[d.ID] = true
-		if d.Live && d.OpenAlert != nil {
-			liveAlerts[*d.OpenAlert] = true
-		}
-		if d.CancelledBy != nil && *d.CancelledBy != d.ID {
-			cancellers[*d.CancelledBy] = true
-		}
-	}
-	return slices.DeleteFunc(page, func(d api.DocumentItem) bool {
-		if d.OpenAlert != nil && !liveAlerts[*d.OpenAlert] {
-			return false
-		}
-		if d.SupersededBy != nil {
-			return !byContent || listed[*d.SupersededBy]
-		}
-		isCancellation := d.CancelledBy != nil && *d.CancelledBy == d.ID
-		return isCancellation && (!byContent || cancellers[d.ID])
-	})
-}
-
-// documentsExportURL is both the page and the API route that exports the filtered list.
-func (v *visit) documentsExportURL() string {
-	return link(v.documentsFiltered("/documents/export", "format", "rows"), "cursor", "")
-}
-
 // documentsFiltered adds the form's filters, and any other named fields, to an API path.
 func (v *visit) documentsFiltered(target string, others ...string) string {
-	if v.field("number_prefix") != "" {
-		target = link(target, "ignore_case", "true")
-	}
-	return link(v.filtered(target, slices.Concat(documentsKind.names(), others)...), "versions", "") // the API lists every version
+	target = v.filtered(link(target, "ignore_case", "true"), slices.Concat(documentsKind.names(), others)...)
+	return link(v.groupVersions(target), "versions", "") // the API lists every version by default
 }
 
 func (v *visit) documentsExport() error {
 	if !api.SeesDocuments(v.who) {
 		return v.payloadsWithheld()
 	}
-	return v.download(v.documentsExportURL())
+	target := link(v.documentsFiltered("/documents/export", "format", "rows"), "cursor", "")
+	if v.field("format") != "ubl" { // those files are for booking, not a copy of the list
+		target = link(target, "include_tests", "true")
+	}
+	return v.download(target)
 }
 
 // listedNumber returns a document's number or, if it has none, says why.

@@ -72,7 +72,7 @@ func (v *visit) showMessages(target string) error {
 
 func (v *visit) messagesList() error {
 	target := v.filtered("/messages?with=summary", messagesKind.names()...)
-	if v.field("reference") != "" && v.field("match") != "exact" {
+	if v.field("reference")+v.field("document") != "" && v.field("match") != "exact" {
 		target = link(target, "match", "prefix")
 	}
 	if digest := v.field("sha256"); digest != "" && !messagesIsDigest(digest) {

@@ -35,7 +35,7 @@ func (v *visit) loadAutomation(period string) (automationView, error) {
 	if v.automation.Invoices > 0 && time.Since(v.automation.loadedAt) < automationMaxAge {
 		return v.automation, nil
 	}
-	a, err := get[api.Automation](v, link("/invoices/automation", "period", period))
+	a, err := get[api.Automation](v, link("/invoices/automation", "period", period, "grouped", "true"))
 	v.automation = automationView{Automation: a, Percent: 100 * a.Touchless / max(1, a.Invoices), loadedAt: time.Now()}
 	for _, c := range a.Causes[:min(len(a.Causes), automationCauses)] {
 		row := causeRow{ManualCause: c, List: link("/invoices", "cause", c.Cause, "period", period)}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/payables/invoices"
 )
 
 const preventedPath = "/reports/prevented"
@@ -25,9 +26,9 @@ type preventedSummary struct {
 	partner string // the filter
 }
 
-// Retries returns the list of a partner's duplicate deliveries in the period. An empty partner means that of the filter.
+// Retries returns the list of a partner's transport retries in the period. An empty partner means that of the filter.
 func (s preventedSummary) Retries(partner string) string {
-	return link("/messages", "verdict", "duplicate", "partner", cmp.Or(partner, s.partner),
+	return link("/messages", "result", "transport_retry", "partner", cmp.Or(partner, s.partner),
 		"after", s.From.Format(time.RFC3339), "before", s.To.Format(time.RFC3339))
 }
 
@@ -39,7 +40,7 @@ func (s preventedSummary) Last() time.Time { return s.To.Add(-time.Second) }
 
 type preventedView struct {
 	preventedSummary
-	Payments api.PaymentTotals
+	Payments []paymentCount
 	Periods  []string
 	Period   string // empty if days were chosen
 	Partners []api.PartnerItem
@@ -95,11 +96,11 @@ func (v *visit) prevented() error {
 	if view.PreventedReport, err = get[api.PreventedReport](v, view.Page); err != nil {
 		return err
 	}
-	invoices := v.filtered(v.reportQuery(preventedPath+"/invoices"), "category")
-	if view.Invoices, err = get[api.Page[api.PreventedInvoice]](v, invoices); err != nil {
+	list := v.filtered(v.reportQuery(preventedPath+"/invoices"), "category", "credit_note")
+	if view.Invoices, err = get[api.Page[api.PreventedInvoice]](v, list); err != nil {
 		return err
 	}
-	if view.Payments, err = get[api.PaymentTotals](v, v.reportQuery("/payments/totals")); err != nil {
+	if view.Payments, err = v.paymentCounts(view.preventedSummary); err != nil {
 		return err
 	}
 	for _, c := range view.Currencies {
@@ -109,6 +110,33 @@ func (v *visit) prevented() error {
 	}
 	view.Groups = groupByPartner(view.Rows)
 	return v.show("prevented", view)
+}
+
+// paymentCount counts the invoices of a list.
+type paymentCount struct {
+	api.InvoiceTotal
+	List string
+}
+
+// paymentCounts counts the period's invoices that have not been released, by status and currency. It returns none if there are
+// too many invoices to count quickly.
+func (v *visit) paymentCounts(report preventedSummary) (counts []paymentCount, err error) {
+	if !v.anyChecksPayments() {
+		return nil, nil
+	}
+	filtered := func(path string) string {
+		if v.field("period") == "24h" { // the only period that does not consist of days
+			return link(path, "partner", report.partner, "period", "24h")
+		}
+		return link(path, "partner", report.partner, "from", report.From.Format(time.DateOnly), "to", report.Last().Format(time.DateOnly))
+	}
+	totals, err := get[api.InvoiceTotals](v, link(filtered("/invoices/totals"), "currency", v.field("currency"), "grouped", "true", "quick", "true"))
+	for _, t := range totals.Items {
+		if t.Status == invoices.Received || t.Status == invoices.Blocked || t.Status == invoices.Rejected {
+			counts = append(counts, paymentCount{t, link(filtered("/invoices"), "status", t.Status, "currency", cmp.Or(t.Currency, "none"))})
+		}
+	}
+	return counts, err
 }
 
 // groupByPartner groups rows that are ordered by partner, and sorts the groups by name. Each has at least one row.
@@ -128,5 +156,5 @@ func groupByPartner(rows []api.PreventedRow) (groups []preventedGroup) {
 }
 
 func (v *visit) exportPrevented() error {
-	return v.download(link(v.reportQuery(preventedPath+"/export"), "rows", v.field("rows"), "category", v.field("category")))
+	return v.download(v.filtered(v.reportQuery(preventedPath+"/export"), "rows", "category", "credit_note"))
 }

@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"errors"
 	"net/http"
 	"strings"
 	"time"
@@ -29,12 +30,15 @@ var auditFilters = append([]Parameter{
 
 // listAudit gives who did what to what, the latest first.
 func (c *call) listAudit() error {
-	f := accounts.AuditFilter{Who: c.text["person"], Action: c.text["action"], Subject: c.text["subject"], Partner: c.text["partner"],
+	person, err := c.personFilter()
+	if err != nil {
+		return err
+	}
+	f := accounts.AuditFilter{Who: person, Action: strings.ToLower(c.text["action"]), Subject: c.text["subject"], Partner: c.text["partner"],
 		Since: c.times["after"], Until: c.times["before"], Limit: c.limit + 1}
 	if c.cursor != "" {
 		at, id, _ := strings.Cut(c.cursor, "\t")
 		f.Before = &accounts.Entry{}
-		var err error
 		if f.Before.At, err = time.Parse(time.RFC3339Nano, at); err != nil {
 			return badCursor()
 		}
@@ -54,4 +58,17 @@ func (c *call) listAudit() error {
 	return c.reply(http.StatusOK, pageOf(&c.query, items, func(e api.AuditEntry) string {
 		return e.At.Format(time.RFC3339Nano) + "\t" + e.ID.String()
 	}))
+}
+
+// personFilter returns the parameter person. A user's name is returned as it is stored, in whichever case it was typed.
+func (c *call) personFilter() (string, error) {
+	typed := c.text["person"]
+	if typed == "" {
+		return "", nil
+	}
+	u, err := c.api.Accounts.User(c.ctx(), typed)
+	if errors.Is(err, accounts.ErrUnknown) { // such as "command line"
+		return typed, nil
+	}
+	return u.Person, err
 }

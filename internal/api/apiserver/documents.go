@@ -99,7 +99,9 @@ var documentConditions = []Parameter{
 	{"number", Text, nil, ""},
 	{"number_prefix", Text, nil, "Filter by document number prefix. An index is used if the prefix is at least " +
 		"three bytes long"},
-	{"ignore_case", Text, []string{"true"}, "Match number_prefix in any letter case"},
+	{"ignore_case", Text, []string{"true"}, "Match number_prefix and order_reference in any letter case, and batch also in upper or lower case"},
+	{"grouped", Text, []string{"true"}, "Omit a replaced version or a cancellation message if another version of its document matches, " +
+		"unless only it has an open drift. A page may then be short"},
 	{"class", Text, msgtype.ClassNames(), ""},
 	{"type_code", Text, nil, "Filter by UNTDID 1001 document type code, such as 380 or 381"},
 	messageIDFilter,
@@ -146,7 +148,7 @@ func (c *call) documentFilter() (f documents.Filter, err error) {
 		Class: c.text["class"], Live: c.text["live"] != "", TypeCode: c.text["type_code"], IssueFrom: c.text["issue_from"], IssueTo: c.text["issue_to"],
 		Supplier: c.text["supplier"], Buyer: c.text["buyer"], LineOrder: c.text["line_order"], Item: c.text["item"], Currency: c.text["currency"],
 		State: documents.State(c.text["state"]), Report: c.text["report"], Finding: c.text["finding"],
-		IgnoreCase: c.text["ignore_case"] != "" && c.text["number_prefix"] != "", ByArrival: c.text["by_arrival"] != "",
+		IgnoreCase: c.text["ignore_case"] != "" && c.text["number_prefix"]+c.text["order_reference"]+c.text["batch"] != "", ByArrival: c.text["by_arrival"] != "",
 	}
 	if f.State == documents.StateLive { // in the store, it also covers the documents that are no longer in effect
 		f.State, f.Live = "", true
@@ -219,7 +221,7 @@ func (c *call) listDocuments() error {
 	if out.Next == "" && until != "" {
 		out.Next = c.after(until)
 	}
-	return c.replyDocuments(out)
+	return c.replyDocuments(out, found, f)
 }
 
 // pageAmongLatest returns the documents that match f among the latest few of all the partners, if they are more than a
@@ -260,7 +262,13 @@ func documentPointers(items []api.DocumentItem) []*api.DocumentItem {
 	return list
 }
 
-func (c *call) replyDocuments(page api.Page[api.DocumentItem]) error {
+// replyDocuments sends a page that was cut from the documents found with f.
+func (c *call) replyDocuments(page api.Page[api.DocumentItem], found []documents.Stored, f documents.Filter) error {
+	omitted, err := c.otherVersions(found, f)
+	if err != nil {
+		return err
+	}
+	page.Items = slices.DeleteFunc(page.Items, func(d api.DocumentItem) bool { return omitted[d.ID] })
 	if c.text["with"] == "summary" {
 		if err := c.status().AddOpenDrifts(c.ctx(), page.Items); err != nil {
 			return err
@@ -284,7 +292,7 @@ func (c *call) listLatestDocuments(partners []string, f documents.Filter, after 
 	if err != nil {
 		return err
 	}
-	return c.replyDocuments(pageOf(&c.query, documentItems(list), func(d api.DocumentItem) string { return d.ID.String() }))
+	return c.replyDocuments(pageOf(&c.query, documentItems(list), func(d api.DocumentItem) string { return d.ID.String() }), list, f)
 }
 
 // documentsOf gives a partner's documents of that number, the newest first.

@@ -198,6 +198,10 @@ func (e *export) run(format exportFormat, f documents.Filter, partners []string,
 	w := format.begin(e)
 	for _, f.Partner = range partners {
 		err := e.api.Documents.EachBatch(e.ctx(), f, func(ids []uuid.UUID) error {
+			ids, err := e.withoutOtherVersions(ids, f)
+			if err != nil {
+				return err
+			}
 			if err := e.writeBatch(w, format, flow, f.Partner, ids); err != nil {
 				return err
 			}

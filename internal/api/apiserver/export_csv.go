@@ -14,6 +14,8 @@ import (
 
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/amounts"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/csvcell"
 )
 
@@ -151,6 +153,28 @@ var (
 	}
 )
 
+// The signed columns can be added up: they are negative for a credit, and empty for a cancellation message, which repeats the
+// amounts of another document.
+var (
+	signedColumn = number("signed_amount", func(d *documents.Stored) documents.Number {
+		return signedLike(d, d.Totals.Due())
+	})
+	signedLineColumn = csvColumn{"signed_net_amount", func(r csvRow) string {
+		return signedLike(r.Stored, orZero(r.line).NetAmount).String()
+	}, false}
+)
+
+// signedLike returns an amount of d with the sign of its booking.
+func signedLike(d *documents.Stored, amount documents.Number) documents.Number {
+	switch statesCreditAsPositive := model.EffectOfType(&d.Document) == msgtype.Credit && d.Totals.Due().Sign() > 0; {
+	case d.Document.Revision() == documents.RevisionCancel:
+		return documents.Number{}
+	case statesCreditAsPositive && amount.Valid():
+		return documents.NumberOf(amount.Decimal().Neg())
+	}
+	return amount
+}
+
 // foreignTotals lists the totals that were sent only in another currency, such as "payable 1110.00 SEK".
 func foreignTotals(d *documents.Stored) string {
 	terms := d.Terms()
@@ -208,6 +232,11 @@ func newCSVExport(e *export, lines bool) *csvExport {
 			adjustmentColumns, lineAdjustmentColumns, orderColumns, lineOrderColumns)
 	}
 	w.columns = append(w.columns, ofDocument("invoice_status", false, func(d *documents.Stored) string { return e.statuses[d.ID] }))
+	if lines {
+		w.columns = append(w.columns, signedLineColumn)
+	} else {
+		w.columns = append(w.columns, signedColumn)
+	}
 	return w
 }
 
@@ -279,5 +308,7 @@ func (w *csvExport) close() error { return nil }
 // WriteCSV writes one document as a CSV export with a row for each line.
 func WriteCSV(w io.Writer, d *documents.Stored, invoiceStatus string) error {
 	e := &export{call: &call{}, statuses: map[uuid.UUID]string{d.ID: invoiceStatus}, out: bufio.NewWriterSize(w, paceBytes)}
-	return errors.Join(newCSVExport(e, true).write(d), e.out.Flush())
+	file := newCSVExport(e, true)
+	file.columns = slices.DeleteFunc(file.columns, func(c csvColumn) bool { return c.name == signedLineColumn.name }) // it serves sums across documents
+	return errors.Join(file.write(d), e.out.Flush())
 }

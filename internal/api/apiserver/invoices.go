@@ -32,7 +32,7 @@ var invoiceFilters = []Parameter{
 	{"issue_to", Day, nil, "The last invoice date"},
 	{"due_from", Day, nil, "The first due date"},
 	{"due_to", Day, nil, "The last due date"},
-	{"currency", Text, nil, ""},
+	{"currency", Text, nil, `An ISO 4217 code, or "none"`},
 	{"cause", Text, nil, "Filter by the cause of the status, or by the reason why the invoice needed a person"},
 	{"original", ID, nil, `Return the suspected copies of this document. It cannot be combined with "q"`},
 	{"versions", Text, []string{"true"}, "Include replaced versions, cancellation messages and tests"},
@@ -57,7 +57,7 @@ var invoiceRoutes = []Route{{
 	response: ok[api.InvoiceTotals]("The totals"),
 }, {
 	Method: http.MethodGet, Path: "/invoices/automation", Role: accounts.Viewer, amounts: noAmounts,
-	id: "showAutomation", do: (*call).showAutomation, Query: invoiceFilters,
+	id: "showAutomation", do: (*call).showAutomation, Query: slices.Concat(invoiceFilters, []Parameter{groupedParameter}),
 	summary:  "Count the invoices that needed no person, and the causes of the rest",
 	response: ok[api.Automation]("The counts"),
 }, {
@@ -252,15 +252,13 @@ func (c *call) showAutomation() error {
 	if err != nil {
 		return err
 	}
-	counts, sampled, err := c.status().Invoices().ManualCauses(c.ctx(), f)
+	work, err := c.status().Invoices().ManualCauses(c.ctx(), f)
 	if err != nil {
 		return err
 	}
-	out := api.Automation{Touchless: counts[""], Sampled: sampled, Causes: []api.ManualCause{}}
-	for cause, n := range counts {
-		if out.Invoices += n; cause != "" {
-			out.Causes = append(out.Causes, api.ManualCause{Cause: cause, Title: status.CauseTitle(cause), Count: n})
-		}
+	out := api.Automation{Invoices: work.Invoices, Touchless: work.Touchless, Sampled: work.Sampled, Causes: []api.ManualCause{}}
+	for cause, n := range work.Causes {
+		out.Causes = append(out.Causes, api.ManualCause{Cause: cause, Title: status.CauseTitle(cause), Count: n})
 	}
 	slices.SortFunc(out.Causes, func(a, b api.ManualCause) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.Cause, b.Cause)) })
 	return c.reply(http.StatusOK, out)

@@ -114,9 +114,10 @@ var MessageFilters = append([]Parameter{
 	{"verdict", Text, verdicts, "Filter by how the delivery was classified. " +
 		`A retry has the verdict "duplicate", and a new attempt at a dead letter has "retry". ` +
 		`The value "refused" means that the delivery failed verification`},
-	{"result", Text, results, "Filter by what became of the delivery, as GET /reports/activity counts it. Unlike outcome, " +
+	{"result", Text, append(slices.Clip(results), transportRetry), "Filter by what became of the delivery, as GET /reports/activity counts it. Unlike outcome, " +
 		"it separates retries, and an accepted interchange with a held document is held, also after the decision. " +
-		"Accepted includes interchanges whose documents were duplicates"},
+		"Accepted includes interchanges whose documents were duplicates. " +
+		`"transport_retry" selects the retries that GET /reports/prevented counts: those over a transport that the interchange had used`},
 	{"outcome", Text, Outcomes, "Filter by the outcome reported to the partner"},
 	{"document", Text, nil, "Return only interchanges that contain a document with this number"},
 	{"reference", Text, nil, "Filter by document number (also of rejected documents), order number, SSCC, batch " +
@@ -128,7 +129,7 @@ var MessageFilters = append([]Parameter{
 		"and stored documents also by part of their number or by amount, as in GET /documents, unless match is exact. If more than 20 names match, only some are considered. Cannot be combined with reference"},
 	{"with", Text, []string{"summary"}, `Set to "summary" to add each delivery's own result, its document and the ERP status`},
 	{"match", Text, []string{"exact", "prefix"}, `With "prefix", reference matches document and order numbers in ` +
-		"any letter case and, if it has at least three characters, by their start"},
+		"any letter case and, if it has at least three characters, by their start. The parameter document then also ignores case"},
 	{"sha256", Digest, nil, "Filter by the digest of the interchange as received (payload_sha256 in the response). " +
 		"If the received file contained anything besides the interchange, this is not the digest of the file"},
 	{"acknowledgement", Text, []string{"delivered", "pending", "failed"}, "Filter by acknowledgement state: " +

@@ -17,6 +17,9 @@ import (
 // results are the values of the filter result. Each row has exactly one of them.
 var results = []string{"accepted", "deferred", "retry", "partly", "held", "rejected", "dead", "unverified"}
 
+// transportRetry is a further value of the filter, which selects some of the retries.
+const transportRetry = "transport_retry"
+
 const (
 	// maxHeldAlerts limits the alerts that one page of a search by result reads.
 	maxHeldAlerts = 1000
@@ -29,7 +32,8 @@ func (c *call) findByResult(f journal.Filter) ([]*journal.Delivery, error) {
 	switch result := c.text["result"]; result {
 	case "":
 		return c.findDeliveries(f)
-	case "retry":
+	case "retry", transportRetry:
+		f.SameTransport = result == transportRetry
 		return c.findAs(f, string(gateway.Duplicate), "")
 	case "unverified":
 		return c.findAs(f, "refused", "")

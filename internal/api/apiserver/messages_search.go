@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/stagekey"
 	"github.com/edigw/edigw/journal"
@@ -79,8 +80,28 @@ func (c *call) searchByDocument(f *journal.Filter, number string) error {
 	for _, b := range brought {
 		keys = append(keys, journal.Key{Partner: b.Partner, ID: b.MessageID})
 	}
+	if err == nil && c.text["match"] == "prefix" {
+		var others []journal.Key
+		others, err = c.keysInAnyCase(f.Partners, number)
+		keys = append(keys, others...)
+	}
 	searchWithin(f, keys)
 	return err
+}
+
+// keysInAnyCase returns the keys that brought documents with a number in any letter case.
+func (c *call) keysInAnyCase(partners []string, number string) (keys []journal.Key, err error) {
+	refs, err := c.api.Documents.Numbered(c.ctx(), partners, number, documents.MatchFolded, api.MaxLimit)
+	if err != nil {
+		return nil, err
+	}
+	found, err := c.api.Documents.Among(c.ctx(), refs, documents.Filter{})
+	for _, d := range found {
+		if strings.EqualFold(d.Number, number) { // the others cite an order with that number
+			keys = append(keys, journal.Key{Partner: d.Partner, ID: d.MessageID})
+		}
+	}
+	return keys, err
 }
 
 // maxOutstanding bounds the acknowledgements that a search holds the journal against.

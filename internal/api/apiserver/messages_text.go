@@ -177,8 +177,9 @@ func latestDeliveries(list []*journal.Delivery, limit int) []*journal.Delivery {
 // unacceptedKeys returns the keys of the latest interchanges that had a document with this number and did not post it.
 func (c *call) unacceptedKeys(partners []string, number string) (keys []journal.Key, err error) {
 	found, err := c.api.Journal.List(c.ctx(), journal.Filter{Partners: partners, Number: number, Limit: api.MaxLimit})
+	matches := func(n string) bool { return n == number || c.text["match"] == "prefix" && strings.EqualFold(n, number) }
 	for _, d := range found {
-		if slices.Contains(d.DocumentNumbers, number) { // the filter also matches order numbers, and in any letter case
+		if slices.ContainsFunc(d.DocumentNumbers, matches) { // the filter also matches order numbers, and in any letter case
 			keys = append(keys, journal.Key{Partner: d.Partner, ID: cmp.Or(d.MessageID, d.TransportID)})
 		}
 	}

@@ -26,11 +26,12 @@ var (
 		{"from", Day, nil, `The first day in UTC, instead of "period"`},
 		{"to", Day, nil, `The last day in UTC, inclusive. Requires "from", and defaults to today`},
 		partnerFilter,
-		{"currency", Text, nil, "An ISO 4217 code. Transport retries have no currency and are not filtered"},
+		{"currency", Text, nil, `An ISO 4217 code, or "none". Transport retries have no currency and are not filtered`},
 	}
 	byParameter       = Parameter{"by", Text, []string{"day", "month"}, "Divide the period into days or months"}
 	categoryParameter = Parameter{"category", Text, []string{string(reporting.DuplicateInvoice), string(reporting.RefusedChange)},
 		"List only duplicates or only refused changes"}
+	creditParameter = Parameter{"credit_note", Text, []string{"true", "false"}, "List only credit notes or only invoices"}
 )
 
 var reportRoutes = []Route{{
@@ -43,14 +44,14 @@ var reportRoutes = []Route{{
 	response: ok[api.PreventedReport]("The report"),
 }, {
 	Method: http.MethodGet, Path: "/reports/prevented/invoices", Role: accounts.Viewer, amounts: redactsAmounts,
-	Query: slices.Concat(preventedFilters, []Parameter{categoryParameter}, paging),
+	Query: slices.Concat(preventedFilters, []Parameter{categoryParameter, creditParameter}, paging),
 	id:    "listPreventedInvoices", do: (*call).listPreventedInvoices,
 	summary:  "List the invoices that the report of prevented duplicates counts, latest first",
 	response: ok[api.Page[api.PreventedInvoice]]("A page of invoices"),
 }, {
 	// The handler redacts each value before it formats it, because redactsAmounts permits only JSON.
 	Method: http.MethodGet, Path: "/reports/prevented/export", Role: accounts.Viewer, amounts: noAmounts,
-	Query: slices.Concat(preventedFilters, []Parameter{byParameter, categoryParameter,
+	Query: slices.Concat(preventedFilters, []Parameter{byParameter, categoryParameter, creditParameter,
 		{"rows", Text, []string{"totals", "invoices"}, "One row per partner and currency (the default), or one row per invoice"}}),
 	id: "exportPrevented", do: (*call).exportPrevented,
 	summary: "Export the report of prevented duplicates as CSV",
@@ -70,6 +71,9 @@ func (a *Server) reports() reporting.Store { return reporting.Store{Pool: a.Jour
 // reportFilter reads the period, partner and currency of a request.
 func (c *call) reportFilter() (f reporting.Filter, err error) {
 	f = reporting.Filter{Partner: c.text["partner"], Currency: strings.ToUpper(c.text["currency"])}
+	if credit := c.text["credit_note"]; credit != "" {
+		f.Credit = new(credit == "true")
+	}
 	now := c.api.Gateway.Now().UTC()
 	f.To = now.Truncate(reporting.Day).Add(reporting.Day)
 	month := time.Date(now.Year(), now.Month(), 1, 0, 0, 0, 0, time.UTC)

@@ -29,8 +29,8 @@ func (c *call) exportPrevented() error {
 	switch invoices := c.text["rows"] == "invoices"; {
 	case invoices && c.text["by"] != "":
 		return unfitParameter(`parameter "by" requires rows=totals`)
-	case !invoices && c.text["category"] != "":
-		return unfitParameter(`parameter "category" requires rows=invoices`)
+	case !invoices && c.text["category"]+c.text["credit_note"] != "":
+		return unfitParameter(`parameters "category" and "credit_note" require rows=invoices`)
 	case invoices:
 		name, err = "prevented-invoices", c.writePreventedInvoices(w, f)
 	default:
@@ -86,7 +86,7 @@ func (c *call) writePreventedInvoices(w *csv.Writer, f reporting.Filter) error {
 		return err
 	}
 	if err := w.Write(strings.Fields(`prevented_at category reason partner partner_name supplier_name number credit_note currency amount
-		bank_account_change document_id message_id alert_id`)); err != nil {
+		bank_account_change document_id message_id alert_id signed_amount`)); err != nil {
 		return err
 	}
 	var after *reporting.Entry
@@ -105,7 +105,8 @@ func (c *call) writePreventedInvoices(w *csv.Writer, f reporting.Filter) error {
 		for _, i := range list {
 			if err := w.Write([]string{i.At.Format(time.RFC3339), i.Category, i.Reason, guarded(i.Partner), guarded(i.PartnerName),
 				guarded(i.SupplierName), guarded(i.Number), strconv.FormatBool(i.CreditNote), guarded(i.Currency), i.Amount.String(),
-				strconv.FormatBool(i.BankAccountChange), idOrNone(i.Document), guarded(i.MessageID), idOrNone(i.Alert)}); err != nil {
+				strconv.FormatBool(i.BankAccountChange), idOrNone(i.Document), guarded(i.MessageID), idOrNone(i.Alert),
+				i.SignedAmount().String()}); err != nil {
 				return err
 			}
 		}

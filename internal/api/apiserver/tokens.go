@@ -45,7 +45,11 @@ var tokenFilters = append([]Parameter{
 
 // listTokens gives tokens, the latest first.
 func (c *call) listTokens() error {
-	f := accounts.TokenFilter{Person: c.text["person"], Role: accounts.Role(c.text["role"]), State: c.text["state"], Limit: c.limit + 1}
+	person, err := c.personFilter()
+	if err != nil {
+		return err
+	}
+	f := accounts.TokenFilter{Person: person, Role: accounts.Role(c.text["role"]), State: c.text["state"], Limit: c.limit + 1}
 	if c.cursor != "" {
 		at, id, _ := strings.Cut(c.cursor, "\t")
 		created, err := time.Parse(time.RFC3339Nano, at)

@@ -25,17 +25,21 @@ type Total struct {
 // a version that repeats the debt of another counts without its amount.
 func (s Store) Totals(ctx context.Context, f Filter) (list []Total, complete bool, err error) {
 	totals := map[[2]string]Total{}
-	changed := map[uuid.UUID]bool{} // the invoices of which a held version has been counted
+	type version struct {
+		status string
+		of     uuid.UUID
+	}
+	changed := map[version]bool{} // the invoices of which a held or refused version has been counted
 	add := func(status string, i *Invoice) {
 		key := [2]string{status, i.Currency}
 		t := totals[key]
 		t.Status, t.Currency = status, i.Currency
 		counted := 1
-		if f.Grouped && i.versionOf != uuid.Nil && status == Held {
-			if changed[i.versionOf] {
+		if v := (version{status, i.versionOf}); f.Grouped && v.of != uuid.Nil {
+			if changed[v] {
 				counted = 0
 			}
-			changed[i.versionOf] = true
+			changed[v] = true
 		}
 		t.Count += counted
 		switch {
@@ -64,17 +68,37 @@ func (s Store) Totals(ctx context.Context, f Filter) (list []Total, complete boo
 // automationSample is the number of invoices on which the share of manual work is based.
 const automationSample = 2000
 
-// ManualCauses counts the latest matching invoices by Invoice.ManualCause. sampled is set if there may be more.
-func (s Store) ManualCauses(ctx context.Context, f Filter) (counts map[string]int, sampled bool, err error) {
-	f.history = true
-	counts = map[string]int{}
-	seen := 0
-	next, err := s.walk(ctx, f, idRange{limit: maxBatch / 4}, f.budget(), func(i *Invoice) bool {
+// ManualWork counts invoices by the reason why they need or needed a person.
+type ManualWork struct {
+	Invoices, Touchless int            // each held or refused version counts
+	Causes              map[string]int // by Invoice.ManualCause; with Filter.Grouped, the items of the list with that cause
+	Sampled             bool           // there may be more invoices
+}
+
+// ManualCauses examines the latest matching invoices.
+func (s Store) ManualCauses(ctx context.Context, f Filter) (ManualWork, error) {
+	w, everyVersion := ManualWork{Causes: map[string]int{}}, f
+	everyVersion.history, everyVersion.Grouped = true, false
+	var seen []*Invoice
+	next, err := s.walk(ctx, everyVersion, idRange{limit: maxBatch / 4}, f.budget(), func(i *Invoice) bool {
 		if i.Situation != "checking" && i.Situation != "unchecked" { // otherwise the answer is not known
-			counts[i.ManualCause()]++
+			w.Invoices++
+			w.Causes[i.ManualCause()]++
 		}
-		seen++
-		return seen < automationSample
+		seen = append(seen, i)
+		return len(seen) < automationSample
 	})
-	return counts, seen == automationSample || next != uuid.Nil, err
+	w.Touchless, w.Sampled = w.Causes[""], len(seen) == automationSample || next != uuid.Nil
+	delete(w.Causes, "")
+	if err != nil || !f.Grouped {
+		return w, err
+	}
+	for f.Cause = range w.Causes {
+		rows, err := s.group(ctx, &f, slices.DeleteFunc(slices.Clone(seen), func(i *Invoice) bool { return !f.matches(i) }))
+		if err != nil {
+			return w, err
+		}
+		w.Causes[f.Cause] = len(rows)
+	}
+	return w, nil
 }

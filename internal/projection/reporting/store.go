@@ -29,7 +29,13 @@ type Filter struct {
 	From, To time.Time
 	Partner  string // optional
 	Currency string // optional; does not apply to retries, which have none
+	Credit   *bool  // optional; limits Entries to credit notes, or to invoices
 }
+
+// NoCurrency is the Filter.Currency that selects the invoices that state none.
+const NoCurrency = "NONE"
+
+const currencyOrNone = `coalesce(nullif(currency, ''), '` + NoCurrency + `')`
 
 // daily reports whether the period consists of whole days.
 func (f Filter) daily() bool {
@@ -98,7 +104,7 @@ func (s Store) Prevented(ctx context.Context, f Filter, unit string) ([]Row, err
 			select prevented_at, sent_by, currency, 0::int8,
 				case when category <> 'duplicate' then 'change' when credit then 'credit' else 'invoice' end,
 				case when currency <> '' then amount end, bank_account
-			from report_invoice where prevented_at >= $1 and prevented_at < $2 and $4 in ('', currency)
+			from report_invoice where prevented_at >= $1 and prevented_at < $2 and $4 in ('', `+currencyOrNone+`)
 			union all
 			select starts_at, partner_id, '', count, 'retry', null, false
 			from report_count where daily = $6 and starts_at >= $1 and starts_at < $2 and measure = 'retry' and count > 0
@@ -117,7 +123,8 @@ func (s Store) Entries(ctx context.Context, f Filter, category Category, after *
 	var q columns.Search
 	q.If(true, `prevented_at >= ? and prevented_at < ?`, f.From, f.To)
 	q.Is("sent_by", f.Partner)
-	q.Is("currency", f.Currency)
+	q.Is(currencyOrNone, f.Currency)
+	q.If(f.Credit != nil, `credit = ?`, f.Credit)
 	q.Is("category", string(category))
 	if after != nil {
 		q.If(true, `prevented_at <= ? and (prevented_at, invoice_key, category, partner_id) < (?, ?, ?, ?)`,
