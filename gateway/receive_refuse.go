@@ -84,6 +84,10 @@ func (g *Gateway) recordRejection(ctx context.Context, d *Delivery) error {
 	if g.quarantine.note(d.Partner.ID, kept); kept.Rows >= limit.rows() {
 		return d.beyondQuarantine()
 	}
+	if kept.Rows >= commonQuota.rows() { // the sender must not learn whether an encrypted message had a readable signature
+		d.Elsewhere = nil
+		mdnEvents = nil
+	}
 	row := in.refusedRow()
 	if d.Payload != nil {
 		if body, ok := d.Payload.InMemory(); ok && kept.Bytes+row.Bytes <= limit.bytes() {
