@@ -140,6 +140,10 @@ func problemsTour(t *testing.T) {
 		summaries := eval[[]string](b, `() => [...document.querySelectorAll("#queue tbody tr")].map((r) => r.innerText)`)
 		row := slices.IndexFunc(summaries, func(text string) bool { return strings.Contains(text, flood[0]) })
 		b.follow(fmt.Sprintf("#queue tbody tr:nth-child(%d) a", row+1))
+		if flood[0] == "Signature not verified" {
+			b.sees("2 messages from 127.0.0.1", "CN=renewed", "Add certificate")
+			b.look("problems-refusals")
+		}
 		for _, click := range flood[1:] {
 			if click == "#resolve button" && (flood[0] == "unknown recipient" || flood[0] == "FTX+REG" || b == approver) {
 				b.look("problems-" + strings.ToLower(flood[0][:3]))
