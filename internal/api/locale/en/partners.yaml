@@ -257,7 +257,7 @@ partners.strangers_means: These attempts were made in the last hour. They may ha
 partners.times: "{0} times"
 partners.unseen: Is a message from this partner missing?
 partners.unseen.network: "Requests that fail before they reach the endpoint cannot be shown. Possible causes: DNS, a firewall, a proxy, the TLS handshake, or a wrong path or method. Ask the partner which URL it used and what response it received."
-partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient, or that fail to authenticate as a paused partner, are listed as unknown senders on the overview. Check that the partner's AS2 names or party IDs match the connection sheet.
+partners.unseen.names: AS2 and AS4 messages that have an unknown sender or recipient are listed as unknown senders on the overview. Check that the partner's AS2 names or party IDs match the connection sheet.
 partners.unseen.process: Some failed attempts, such as those with a wrong token, are not stored in the database. They are shown only by the gateway process that refused them, and only until that process restarts. If you run several processes, check the log of each one.
 partners.connection: Connection
 partners.since: Added on
