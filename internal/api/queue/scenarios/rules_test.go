@@ -296,7 +296,7 @@ func withSegment(segment string) []string {
 	return []string{"NAD+SU", segment + "'NAD+SU", "UNT+14", "UNT+15"}
 }
 
-func TestEachDifferenceHasItsOwnRow(t *testing.T) {
+func TestEachChangedFieldHasItsOwnRow(t *testing.T) {
 	t.Parallel()
 	for name, offset := range map[string]int{"same references": 0, "new references": 100} {
 		t.Run(name, func(t *testing.T) {
@@ -308,21 +308,21 @@ func TestEachDifferenceHasItsOwnRow(t *testing.T) {
 				r.Receive("acme", "", invoice("acme", n))
 				r.Receive("acme", "", renumbered(n, n+offset, withSegment(segment)...))
 			}
-			row := r.wantRows("drift", "medium 3", "medium 1", "medium 1", "medium 2")[0]
-			if row.Summary != "FTX+REG added to 3 invoices" {
+			row := r.wantRows("drift", "medium 4", "medium 1", "medium 2")[0]
+			if !strings.HasPrefix(row.Summary, "FTX+REG added, with other values, in ") || !strings.HasSuffix(row.Summary, "; FTX+REG added to 3 invoices") {
 				t.Errorf("the row says %q", row.Summary)
 			}
-			if got := r.resolve(accounts.Approver, row.ID, "replace", "corrected"); got.Proposed != 3 {
+			if got := r.resolve(accounts.Approver, row.ID, "replace", "corrected"); got.Proposed != 4 {
 				t.Fatalf("%+v", got)
 			}
 			proposals := r.rows("drift")[0].ID
 			if got := r.resolve(accounts.Approver, proposals, "approve", ""); got.Resolved != 0 {
 				t.Errorf("the proposer approves: %+v", got)
 			}
-			if got := r.resolve(accounts.Admin, proposals, "approve", ""); got.Resolved != 3 || got.Replaced != 3 {
+			if got := r.resolve(accounts.Admin, proposals, "approve", ""); got.Resolved != 4 || got.Replaced != 4 {
 				t.Errorf("a second person approves: %+v", got)
 			}
-			r.wantRows("drift", "medium 1", "medium 1", "medium 2")
+			r.wantRows("drift", "medium 1", "medium 2")
 		})
 	}
 }
