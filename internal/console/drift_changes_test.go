@@ -165,7 +165,9 @@ func TestOnlyANewAccountNeedsAConfirmation(t *testing.T) {
 				r.Receive("acme", "", invoice(fmt.Sprint("A", n), n, c.before))
 				r.Assess()
 				path := r.drift("", invoice(fmt.Sprint("B", n), n, c.after, c.edits...))
-				asks := strings.Contains(r.open(path).Body, `name="confirmation"`)
+				_, form, found := strings.Cut(r.open(path).Body, `id="decide"`) // a blocked original has a form of its own
+				form, _, _ = strings.Cut(form, "</form>")
+				asks := !found || strings.Contains(form, `name="confirmation"`)
 				status := r.postJSON(accounts.Operator, path+"/decide", api.NewDecision{Decision: "replace", Reason: "corrected"}, nil)
 				if refused := status == http.StatusUnprocessableEntity; refused != c.isNew || asks != c.isNew || !refused && status >= 300 {
 					t.Errorf("%s: status %d; the form asks: %t", c.name, status, asks)
