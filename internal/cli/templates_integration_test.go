@@ -77,10 +77,12 @@ func TestEveryTemplateCanBeAppliedAndTested(t *testing.T) {
 		})
 	}
 
-	g.apply(t, "partners", "kind: Organisation\nid: nordhandel\nas2: {names: [NORDHANDEL]}\n", exitOK)
-	g.must(nil, "keys", "create", "nordhandel", "all", "--for", "as2_sign,as2_decrypt,as4_sign,as4_decrypt", "--algorithm", "rsa-2048",
-		"--database-url", g.url, "--master-key", master)
-	certificate := g.write("acme.pem", g.must(nil, "keys", "show", "nordhandel", "all", "--database-url", g.url, "--master-key", master).out)
+	g.apply(t, "partners", "kind: Organisation\nid: nordhandel\nas2: {names: [NORDHANDEL]}\n---\nkind: Organisation\nid: other\n", exitOK)
+	for _, organisation := range []string{"nordhandel", "other"} { // the second supplies the partners' certificate
+		g.must(nil, "keys", "create", organisation, "all", "--for", "as2_sign,as2_decrypt,as4_sign,as4_decrypt", "--algorithm", "rsa-2048",
+			"--database-url", g.url, "--master-key", master)
+	}
+	certificate := g.write("acme.pem", g.must(nil, "keys", "show", "other", "all", "--database-url", g.url, "--master-key", master).out)
 	for _, kind := range templateKinds(t, "partners") {
 		t.Run("partners "+kind, func(t *testing.T) {
 			text := strings.NewReplacer("id: acme", "id: by-"+kind, "9520001000010", kind, "acme.pem", certificate).

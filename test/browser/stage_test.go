@@ -16,6 +16,7 @@ func stageTour(t *testing.T) {
 	buyer, supplier := newCompany(t, "Nordhandel", "ZZ:NORDHANDEL", "yes"), newCompany(t, "Cedar Mill", "ZZ:CEDARMILL", "no")
 	const cedar, nordhandel = "/partners/cedar-mill", "/partners/nordhandel"
 
+	buyer.click("#more > summary")
 	buyer.click(`[name="agreed_types.receive"][value="810"]`)
 	buyer.click(`[name="agreed_types.send"][value="850"]`)
 	buyer.submit("#partner", "name", "Cedar Mill", "identifiers", "ZZ:CEDARMILL", "transport", "as2", "as2.names", "CEDAR-AS2",
@@ -25,6 +26,7 @@ func stageTour(t *testing.T) {
 	buyer.submit("#partner", "as2.send.url", supplier.site.ingress+"/as2")
 	buyer.sees("Testing", "0 of 6 passed", "until the partner's certificate is added")
 
+	supplier.click("#more > summary")
 	supplier.click(`[name="agreed_types.receive"][value="850"]`)
 	supplier.click(`[name="agreed_types.send"][value="810"]`)
 	supplier.partnersDrop("certificates", buyer.createOurKey())
