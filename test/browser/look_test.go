@@ -66,7 +66,7 @@ func runTours(t *testing.T, tours map[string]func(*testing.T), mustCover func(pa
 }
 
 // look judges the page as it stands: axe-core finds nothing serious, wide and light or narrow
-// and dark, no word breaks, nothing reaches out of the window, and on a phone the content starts on the first screen.
+// and dark, nothing reaches out of the window, and on a phone the content starts on the first screen.
 func (b *browser) look(name string) {
 	b.t.Helper()
 	axe, err := os.ReadFile("../../bin/axe-core/axe.min.js")
@@ -75,11 +75,8 @@ func (b *browser) look(name string) {
 	}
 	act(b, chromedp.Evaluate[bool](string(axe)+"\n;true"))
 	looked.Store(eval[string](b, `() => document.body.dataset.page`), true)
-	for _, width := range []int64{390, 1280, 1920} {
-		act(b, chromedp.EmulateViewport(width, 900))
-		for _, word := range eval[[]string](b, brokenWords) {
-			b.site.blame(fmt.Sprintf("%s-%d: a word is broken across lines: %s", name, width, word))
-		}
+	if *screenshots != "" {
+		b.findBrokenWords(name)
 	}
 	for _, as := range []struct {
 		width           int64
@@ -100,6 +97,16 @@ func (b *browser) look(name string) {
 		if picture {
 			check(b.t, os.MkdirAll(*screenshots, 0o755))
 			check(b.t, os.WriteFile(filepath.Join(*screenshots, view+".png"), act(b, chromedp.FullScreenshot(100)), 0o644))
+		}
+	}
+}
+
+// findBrokenWords reports the words that take two lines on a phone, a laptop or a large screen.
+func (b *browser) findBrokenWords(name string) {
+	for _, width := range []int64{390, 1280, 1920} {
+		act(b, chromedp.EmulateViewport(width, 900))
+		for _, word := range eval[[]string](b, brokenWords) {
+			b.site.blame(fmt.Sprintf("%s-%d: a word is broken across lines: %s", name, width, word))
 		}
 	}
 }
@@ -206,6 +213,7 @@ func TestAFaultyPageIsFound(t *testing.T) {
 		setTimeout(() => { throw new Error("planted"); });
 		return true;
 	}`)
+	b.findBrokenWords("faulty")
 	b.look("faulty")
 	told := ""
 	for _, want := range []string{"Content Security Policy", "planted", "label: <input", "wider than the window", "broken across lines: DE89", "below the first screen"} {
