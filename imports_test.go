@@ -81,6 +81,9 @@ var groupRules = []importRule{
 
 // exceptions are the internal packages whose needs differ from their group's.
 var exceptions = []importRule{
+	// The connection sheet names the algorithms and key purposes of the transports.
+	{"internal/api/sheet", httpOnly, slices.Concat(services, []string{"internal/api/...", "as4", "partners/keys"})},
+
 	{"internal/api/queue", sqlOnly, slices.Concat(services, []string{"internal/api/..."})}, // it records what it has reported
 	{"internal/doc/model", sqlOnly, []string{"edi"}},                                       // the released method Number.ScanNumeric takes a pgx type
 	{"internal/doc/debt", pure, []string{"internal/doc/..."}},                              // less than its group: its rules must not reach a store
