@@ -132,7 +132,7 @@ test-race: setup ## Run the concurrent tests of the receiving path with the race
 	$(GO_RACE) $(RACE_PACKAGES) && exit $${failed:-0}
 
 test-long: setup tools long-tools ## Run the packages that have long tests: drills, real ERPs, the largest inputs and the manual's commands
-	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE)'|^TestNoStepBack|^TestDeployment$$' $(or $(PACKAGES),$(LONG_PACKAGES)) || failed=1; \
+	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 -timeout 3h -skip $(IDLE)'|^TestNoStepBack|^TestDeployment$$|^TestGenerated.*Client$$' $(or $(PACKAGES),$(LONG_PACKAGES)) || failed=1; \
 	$(GO_TEST) -tags $(LONG_TAGS) -count=1 -p 1 -run $(IDLE) $(or $(PACKAGES),$(IDLE_PACKAGES)) && exit $${failed:-0}
 
 test-race-all: setup tools ## Run the tests of all concurrent code with the race detector
@@ -146,6 +146,10 @@ test-sweep: setup ## Send every pair of a document and its changed resend throug
 
 test-previous: setup ## Send one simulated trade to the previous release and to this build, and fail on new silent errors (ARGS='-seed 2')
 	@$(DEV) use_tmpfs && $(LONG_TEST) -vet=off ./test/trade -run '^TestNoStepBack' $(ARGS)
+
+test-clients: setup ## Generate the API's Java, TypeScript and Python clients, and run each against a gateway (CI runs Python)
+	@test/install python-client openapi-generator
+	@$(GO_TEST) -tags $(LONG_TAGS) -count=1 ./test/clients
 
 test-deployment: ## Follow the manual's installations, upgrade, backups and restores in an emulated Debian machine (PART=container selects one)
 	@test/install machine
@@ -210,7 +214,7 @@ tools: ## Install the external tools that the integration tests need
 	@test/install
 
 # The weekly job in .github/workflows/ci.yml lists the same parts.
-ALL_PARTS := platforms test-plain test-long test-race-all test-sweep test-previous test-deployment interop-as2 interop-as4 interop-edi big-invoices big-mail bench-growth
+ALL_PARTS := platforms test-plain test-long test-race-all test-sweep test-previous test-clients test-deployment interop-as2 interop-as4 interop-edi big-invoices big-mail bench-growth
 PARTS     ?= $(ALL_PARTS)
 
 release-check: ## Run the checks that CI omits, and print a summary (PARTS='platforms interop-as2' selects some)
