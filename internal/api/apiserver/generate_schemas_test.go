@@ -190,6 +190,24 @@ func withOpenLists(schema schemagen.Object) (open schemagen.Object) {
 	return open.With("description", known)
 }
 
+// leaveOptionalListsUnset marks the optional lists of a request. A Java client would otherwise send them empty, which
+// can mean something else than their absence.
+func leaveOptionalListsUnset(schema schemagen.Object) {
+	member := func(o schemagen.Object, name string) any {
+		if i := slices.IndexFunc(o, func(m schemagen.Member) bool { return m.Name == name }); i >= 0 {
+			return o[i].Value
+		}
+		return nil
+	}
+	required, _ := member(schema, "required").([]string)
+	properties := member(schema, "properties").(schemagen.Object)
+	for i, p := range properties {
+		if property := p.Value.(schemagen.Object); member(property, "type") == "array" && !slices.Contains(required, p.Name) {
+			properties[i].Value = property.With("x-nullable", true)
+		}
+	}
+}
+
 // withLiterals copies tags whose values are JSON literals to a schema.
 func withLiterals(s schemagen.Object, tag reflect.StructTag, keywords ...string) schemagen.Object {
 	for _, keyword := range keywords {
@@ -205,6 +223,8 @@ func (g *schemaGenerator) components() (components schemagen.Object) {
 	for t, schema := range g.Definitions() {
 		if g.returned[t] {
 			schema = withOpenLists(schema)
+		} else {
+			leaveOptionalListsUnset(schema)
 		}
 		schema = schema.With("additionalProperties", g.returned[t]) // the Java generator takes its absence for false
 		_, description := g.describe(t.String())
