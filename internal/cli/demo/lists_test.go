@@ -126,7 +126,8 @@ func (c *crawler) signIn(link string) {
 	must(c.t, err)
 	c.browser, c.origin = &http.Client{Jar: jar}, "http://"+address.Host
 	const password = "ledger lantern orchard"
-	resp, err := c.browser.PostForm(c.origin+"/welcome", url.Values{"link": address.Query()["link"], "password": {password}, "again": {password}})
+	resp, err := c.browser.PostForm(c.origin+"/welcome", url.Values{"link": address.Query()["link"], "person": {"admin"},
+		"password": {password}, "again": {password}})
 	must(c.t, err)
 	must(c.t, resp.Body.Close())
 }
