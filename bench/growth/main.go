@@ -3,6 +3,8 @@
 // interchange. It counts statements, buffers, rows and allocations, which do not depend on the machine's load.
 //
 // It fails if an operation grows too much or cannot be run, unless exceptions.txt gives the reason.
+//
+// The dimension "inputs" instead compares the CPU time of a few demanding inputs with that of ordinary ones.
 package main
 
 import (
@@ -43,8 +45,8 @@ var dimensions = []dimension{
 }
 
 var (
-	grow    = flag.String("grow", "partners,documents,messages", "the `dimensions` to enlarge")
-	only    = flag.String("only", "", "run only the routes and pages that match this `regexp`")
+	grow    = flag.String("grow", "partners,documents,messages,inputs", "the `dimensions` to enlarge")
+	only    = flag.String("only", "", "run only the routes, pages and inputs that match this `regexp`")
 	trace   = flag.Bool("trace", false, "print the counts of every request to standard error")
 	verbose = flag.Bool("v", false, "also print the known exceptions")
 )
@@ -70,13 +72,28 @@ func run(ctx context.Context) error {
 		return fmt.Errorf("-only: %w", err)
 	}
 	var chosen []dimension
-	for name := range strings.SplitSeq(*grow, ",") {
+	names := strings.Split(*grow, ",")
+	for _, name := range names {
+		if name == "inputs" {
+			continue
+		}
 		i := slices.IndexFunc(dimensions, func(d dimension) bool { return d.name == name })
 		if i < 0 {
-			return fmt.Errorf("-grow: unknown dimension %q: expected partners, documents or messages", name)
+			return fmt.Errorf("-grow: unknown dimension %q: expected partners, documents, messages or inputs", name)
 		}
 		chosen = append(chosen, dimensions[i])
 	}
+	if len(chosen) > 0 {
+		err = compareCounts(ctx, chosen, selected)
+	}
+	if slices.Contains(names, "inputs") {
+		err = errors.Join(err, compareCPUTimes(ctx, selected))
+	}
+	return err
+}
+
+// compareCounts fails if an operation grows too much in one of the dimensions.
+func compareCounts(ctx context.Context, chosen []dimension, selected *regexp.Regexp) error {
 	base, err := measureAll(ctx, small, selected, nil)
 	if err != nil {
 		return err
