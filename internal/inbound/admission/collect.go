@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"os"
 	"runtime/debug"
 	"sync"
 )
@@ -43,4 +44,23 @@ func CollectFor(payload int64) (restore func()) {
 		return func() {}
 	}
 	return CollectOften()
+}
+
+// maxRaisedLimit leaves room for the executable's pages within the 512 MiB that the manual allows for large documents.
+const maxRaisedLimit = 400 << 20
+
+// raiseLimit raises the default soft memory limit for work that needs n bytes, until the returned function is called. Near
+// the limit, the collector runs continuously, although it can free little. A limit from GOMEMLIMIT stays in force. Calls
+// must not overlap.
+func raiseLimit(n int64) (restore func()) {
+	before, raised := debug.SetMemoryLimit(-1), min(2*n, maxRaisedLimit)
+	if _, explicit := os.LookupEnv("GOMEMLIMIT"); explicit || raised <= before {
+		return func() {}
+	}
+	restorePercent := CollectOften()
+	debug.SetMemoryLimit(raised)
+	return func() {
+		debug.SetMemoryLimit(before)
+		restorePercent()
+	}
 }

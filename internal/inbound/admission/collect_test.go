@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"os"
 	"runtime/debug"
 	"testing"
 )
@@ -32,6 +33,29 @@ func TestCollectForChangesNothingForAnOrdinaryPayload(t *testing.T) {
 		restore()
 		if during != want {
 			t.Errorf("GOGC is %d for %d bytes, want %d", during, size, want)
+		}
+	}
+}
+
+func TestOversizedWorkRaisesOnlyTheDefaultMemoryLimit(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(DefaultMemory))
+	for _, c := range []struct {
+		setting    string
+		need, want int64
+	}{{"", 80 << 20, DefaultMemory}, {"", 150 << 20, 300 << 20}, {"", 1 << 30, maxRaisedLimit}, {"192MiB", 1 << 30, DefaultMemory}} {
+		if t.Setenv("GOMEMLIMIT", c.setting); c.setting == "" {
+			_ = os.Unsetenv("GOMEMLIMIT") // the name is valid
+		}
+		var m Memory
+		x, err := m.Reserve(t.Context(), MemoryRequest{Account: "acme", Total: DefaultMemory / 2, Share: DefaultMemory / 4, N: c.need})
+		if err != nil {
+			t.Fatal(err)
+		}
+		during := debug.SetMemoryLimit(-1)
+		x.Release()
+		x.Release()
+		if after := debug.SetMemoryLimit(-1); during != c.want || after != DefaultMemory {
+			t.Errorf("%+v: the limit is %d during the work and %d afterwards", c, during, after)
 		}
 	}
 }

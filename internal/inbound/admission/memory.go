@@ -3,6 +3,7 @@ package admission
 import (
 	"context"
 	"runtime"
+	"sync"
 	"time"
 )
 
@@ -14,7 +15,8 @@ const MemoryWait = 20 * time.Second
 //
 // A document at the size limit can need more than the whole budget. Work that needs more than half of it is oversized:
 // it runs one at a time, and is charged only half a share, so that small messages are accepted meanwhile, even from the
-// same partner. The process therefore needs the budget plus the memory for one document.
+// same partner. The process therefore needs the budget plus the memory for one document, and the soft
+// memory limit is raised while it runs.
 type Memory struct {
 	pool      Limiter // bytes
 	oversized Limiter // one unit
@@ -29,7 +31,10 @@ type MemoryRequest struct {
 }
 
 // Reservation is memory that is held until Release.
-type Reservation struct{ pool, oversized *Lease }
+type Reservation struct {
+	pool, oversized *Lease
+	restoreLimit    func() // nil unless it is oversized
+}
 
 var oneAtATime = Limits{Total: 1, Share: 1}
 
@@ -54,6 +59,7 @@ func (m *Memory) Reserve(ctx context.Context, r MemoryRequest) (*Reservation, er
 			return nil, err
 		}
 		runtime.GC() // otherwise this document is allocated beside the garbage of the previous one
+		x.restoreLimit = sync.OnceFunc(raiseLimit(r.N))
 	}
 	if x.pool, err = m.pool.Acquire(ctx, Request{Limits: limits, Partner: r.Account, N: n, Wait: r.Wait}); err != nil {
 		x.Release()
@@ -71,6 +77,7 @@ func (m *Memory) Grow(x *Reservation, r MemoryRequest) error {
 			return err
 		}
 		x.oversized = turn
+		x.restoreLimit = sync.OnceFunc(raiseLimit(r.N))
 	}
 	return x.pool.Resize(max(n, x.pool.Size()), limits)
 }
@@ -84,8 +91,12 @@ func (m *Memory) Usage(account string) Usage {
 
 // Release returns the memory. It may be called more than once, and on a nil reservation.
 func (x *Reservation) Release() {
-	if x != nil {
-		x.pool.Release()
-		x.oversized.Release()
+	if x == nil {
+		return
 	}
+	if x.restoreLimit != nil {
+		x.restoreLimit()
+	}
+	x.pool.Release()
+	x.oversized.Release()
 }
