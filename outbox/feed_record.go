@@ -53,6 +53,7 @@ type Record struct {
 	At      time.Time
 	Body    json.RawMessage // nil unless requested
 	Data    json.RawMessage // to send in place of Body; set only by Sink.ReadAhead
+	Ahead   any             // whatever else Sink.ReadAhead has read; discarded with Data
 	Posting *Posting        // set only for the sink of a subscription to originals
 
 	Traceparent string // W3C trace context of the transaction that wrote the record; "" if the transaction was not traced

@@ -34,14 +34,13 @@ func (p *progress) add(began time.Time, to Place, sent int, log []Attempt) {
 }
 
 // saveIfDue saves the progress unless the stream may send the next events first. The receiver of an original is a translator,
-// which may not skip repeats.
-func (l *leasedStream) saveIfDue(ctx context.Context, next []*Record) error {
+// which may not skip repeats, and the reader of a folder may have deleted the files.
+func (l *leasedStream) saveIfDue(ctx context.Context) error {
 	spec, p := &l.streams.Spec, &l.unsaved
 	savesRuns := spec.Webhook != nil && !spec.Originals
 	if savesRuns && p.sent < maxUnsaved && time.Since(p.since) < maxUnsavedTime {
 		return nil
 	}
-	dropData(next) // it would get old
 	return l.save(ctx)
 }
 
@@ -70,8 +69,10 @@ func (l *leasedStream) save(ctx context.Context) error {
 	return nil
 }
 
-// dataAhead is the number of events whose data is read together.
-const dataAhead = 20
+const (
+	dataAhead  = 20          // the number of events whose data is read together
+	maxDataAge = time.Second // how long that data may be sent
+)
 
 // readDataAhead has the sink read the data of the next wanted events together, unless the first has its data already. A retry
 // reads only its own event, since the others may not be sent at all.
@@ -87,11 +88,12 @@ func (l *leasedStream) readDataAhead(ctx context.Context, next []*Record) {
 			wanted = append(wanted, r)
 		}
 	}
+	l.dataRead = time.Now()
 	read(ctx, wanted)
 }
 
 func dropData(list []*Record) {
 	for _, r := range list {
-		r.Data = nil
+		r.Data, r.Ahead = nil, nil
 	}
 }

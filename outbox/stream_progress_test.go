@@ -134,3 +134,33 @@ func TestRetryDoesNotSendTheDataThatWasReadAhead(t *testing.T) {
 		t.Errorf("events %v had the data from before the failure", stale)
 	}
 }
+
+func TestFolderSavesEveryFileAndSendsOnlyRecentData(t *testing.T) {
+	t.Parallel()
+	p := newStreamRig(t, webhookSpec())
+	p.streams.Spec.Webhook, p.streams.Spec.Folder = nil, &outbox.FolderSpec{Name: "files"}
+	p.streams.Hold = time.Hour
+	subjects, want := numbered(5)
+	p.write("acme", subjects...)
+	var read time.Time
+	p.streams.Sink.ReadAhead = func(_ context.Context, next []*outbox.Record) {
+		read = time.Now()
+		for _, r := range next {
+			r.Data = []byte(next[0].Subject)
+		}
+	}
+	p.beforeEach(func(_ context.Context, r *outbox.Record) error {
+		if unsaved := len(p.receiver.list()) - int(p.stream("acme").Sent); unsaved > 0 {
+			t.Errorf("%d files have been written after the saved position, and another is being written", unsaved)
+		}
+		if r.Subject == "3" {
+			time.Sleep(time.Until(read.Add(time.Second + time.Millisecond)))
+		}
+		if r.Subject == "4" && string(r.Data) != "4" {
+			t.Errorf("event 4 has the data that was read for event %s", r.Data)
+		}
+		return nil
+	})
+	p.run()
+	p.wantArrived(want...)
+}

@@ -27,7 +27,8 @@ type leasedStream struct {
 	cursor               Place // every event up to here has been sent or parked
 	attempts, rejections int   // of the next event
 
-	unsaved progress // since the cursor
+	unsaved  progress  // since the cursor
+	dataRead time.Time // when readDataAhead last read data
 
 	paused    bool        // outbound delivery is paused, so only problem emails may be sent
 	sentAhead []uuid.UUID // the events after the cursor that have been sent; see sendProblemsAhead
@@ -164,6 +165,9 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 	size := max(l.streams.Sink.Batch, 1)
 	for len(list) > 0 {
 		began := time.Now()
+		if began.Sub(l.dataRead) > maxDataAge {
+			dropData(list)
+		}
 		var batch []*Record
 		n := 0
 		for n < len(list) && len(batch) < size {
@@ -218,7 +222,7 @@ func (l *leasedStream) sendBatches(ctx context.Context, list []*Record, until ti
 		if time.Now().After(until) || l.streams.Sink.Rest > 0 {
 			break
 		}
-		if err := l.saveIfDue(ctx, list); err != nil {
+		if err := l.saveIfDue(ctx); err != nil {
 			return sentAny, err
 		}
 	}

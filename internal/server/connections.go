@@ -189,7 +189,9 @@ func (c *connections) open(spec outbox.Spec, secret func(string) (string, error)
 				Now: c.now, Hook: c.hook}
 			return folder.Open()
 		}
-		return export.Open()
+		sink, err := export.Open()
+		sink.ReadAhead = c.documents.readAhead
+		return sink, err
 	}
 	return outbox.Sink{}, fmt.Errorf("subscription %s has no destination", spec.Name)
 }
@@ -243,6 +245,9 @@ func (c *connections) exportFile(ctx context.Context, r *outbox.Record) ([]byte,
 	if !slices.Contains(outbox.DocumentTypes, r.Type) { // with the document, it could be mistaken for another invoice
 		file, err := json.MarshalIndent(event, "", "  ")
 		return append(file, '\n'), err
+	}
+	if r.Data != nil {
+		return fileFromData(event, r.Data)
 	}
 	file, err := c.documents.file(ctx, r.Partner, event)
 	return file, parkIfPurged(r, err)

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"time"
 
@@ -70,14 +71,36 @@ func (e eventDocuments) readAhead(ctx context.Context, next []*outbox.Record) {
 	})
 }
 
+// An exported file has the document in this style, followed by fileEnd.
+var fileStyle = docread.Style{Prefix: "  ", Indent: "  ", EscapeHTML: true}
+
+const fileEnd = "\n}\n"
+
+// fileStart returns the text of a file up to its document.
+func (event exportedEvent) fileStart() (string, error) {
+	start, err := json.MarshalIndent(event, "", "  ")
+	return string(bytes.TrimSuffix(start, []byte("\n}"))) + ",\n  \"document\": ", err
+}
+
 // file returns the content of the file for an event.
 func (e eventDocuments) file(ctx context.Context, partner string, event exportedEvent) ([]byte, error) {
-	start, err := json.MarshalIndent(event, "", "  ")
+	start, err := event.fileStart()
 	if err != nil {
 		return nil, err
 	}
-	return e.embed(ctx, partner, event.Data, string(bytes.TrimSuffix(start, []byte("\n}")))+",\n  \"document\": ",
-		docread.Style{Prefix: "  ", Indent: "  ", EscapeHTML: true}, "\n}\n")
+	return e.embed(ctx, partner, event.Data, start, fileStyle, fileEnd)
+}
+
+// fileFromData is like file for an event whose data readAhead has read.
+func fileFromData(event exportedEvent, data []byte) ([]byte, error) {
+	start, startErr := event.fileStart()
+	beforeDocument, dataErr := docread.OpenEventData(event.Data)
+	if err := errors.Join(startErr, dataErr); err != nil {
+		return nil, err
+	}
+	b := bytes.NewBufferString(start)
+	err := json.Indent(b, data[len(beforeDocument):len(data)-len("}")], fileStyle.Prefix, fileStyle.Indent)
+	return append(b.Bytes(), fileEnd...), err
 }
 
 func (e eventDocuments) stepFile(ctx context.Context, s *outbox.Step) ([]byte, error) {
