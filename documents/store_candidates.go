@@ -3,6 +3,7 @@ package documents
 import (
 	"context"
 	"encoding/json"
+	"strconv"
 	"time"
 
 	"github.com/google/uuid"
@@ -59,44 +60,84 @@ func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidat
 	QueueLookups(b, lookups, found)
 }
 
-// NumberLookup selects the documents that QueueCandidates finds for a form. If Partner is set, it also selects that partner's
+// NumberLookup selects the documents that QueueCandidates finds for a form. If Date is set, it also selects Partner's
 // orphaned corrections that have the issuer key and are not dated before Date.
-type NumberLookup struct{ Form, Partner, IssuerKey, Date string }
+//
+// If Links is set, it omits the live documents whose Row.Links include none of them. Of Partner's, it keeps the oldest
+// UnlinkedSample and the newest.
+type NumberLookup struct {
+	Form, Partner, IssuerKey, Date string
+	Links                          []int32
+}
+
+const (
+	// UnlinkedSample is described at NumberLookup.
+	UnlinkedSample = 12
+	// LinksVersion precedes the stored links. Those of another version are ignored.
+	LinksVersion = "1"
+)
+
+// addLinks adds an array literal, or null if links is nil.
+func addLinks(c *columns.Column, prefix string, links []int32) {
+	if links == nil {
+		c.Null()
+		return
+	}
+	text := append(append(make([]byte, 0, 256), '{'), prefix...)
+	for _, link := range links {
+		text = append(strconv.AppendInt(text, int64(link), 10), ',')
+	}
+	text[len(text)-1] = '}'
+	c.TextBytes(text)
+}
+
+// linkedAmong returns the SQL for the array of row addresses that lookup k selects among the documents that meet a condition.
+func linkedAmong(condition string) string {
+	return `(
+		select linked || sample[:` + strconv.Itoa(UnlinkedSample) + `] || sample[cardinality(sample):]
+		from (
+			select array_agg(ctid) filter (where unlinked is not true) as linked,
+				array_agg(ctid order by document_id) filter (where unlinked and partner_id = k.partner collate "C") as sample
+			from (
+				select ctid, document_id, partner_id, links[1] = ` + LinksVersion + ` and not links && (select k.links::int4[])
+					and superseded_by is null and cancelled_by is null as unlinked
+				from document where ` + condition + ` offset 0) as numbered) as lists)`
+}
+
+// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say. The subselect hides the array length
+// from the planner, which would otherwise prefer to plan every execution, at several times the cost of running it.
+// The branches return only row addresses, because the server sets up every column of every branch for each execution.
+var lookUpNumbers = `
+	select k.place, d.*
+	from unnest((select $1::text[]), (select $2::text[]), (select $3::text[]), (select $4::date[]), (select $5::text[]))
+		with ordinality as k (form, partner, issuer, day, links, place)
+	cross join lateral (
+		select ` + candidateColumns + `
+		from document where ctid = any (` +
+	linkedAmong(joinedNumber+` = k.form collate "C"`) + ` || ` +
+	linkedAmong(hasSplit+` and `+splitNumber+` = k.form collate "C"`) + ` || array (
+			select ctid from document where cited_number = k.form collate "C"
+			union all
+			select ctid from document where ` + isFormerX12 + ` and ` + formerNumber + ` = k.form collate "C"
+			union all
+			(select ctid from document where ` + isOrphan + ` and partner_id = k.partner collate "C"
+				and ` + issuerKey + ` = left(k.issuer, 100) collate "C" and issue_date >= k.day order by issue_date limit 100)))
+		offset 0) d`
 
 // QueueLookups is like QueueCandidates, and calls found with the index of the lookup.
 func QueueLookups(b *pgx.Batch, lookups []NumberLookup, found func(i int, c *Candidate)) {
 	if len(lookups) == 0 {
 		return
 	}
-	var form, partner, issuer, date columns.Column
+	var form, partner, issuer, date, links columns.Column
 	for _, l := range lookups {
 		form.Text(l.Form)
 		partner.Text(l.Partner)
 		issuer.Text(l.IssuerKey)
 		date.Day(l.Date)
+		addLinks(&links, "", l.Links)
 	}
-	// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say. The subselect hides the array length
-	// from the planner, which would otherwise prefer to plan every execution, at several times the cost of running it.
-	// The branches return only row addresses, because the server sets up every column of every branch for each execution.
-	columns.Queue(b, `
-		select k.place, d.*
-		from unnest((select $1::text[]), (select $2::text[]), (select $3::text[]), (select $4::date[]))
-			with ordinality as k (form, partner, issuer, day, place)
-		cross join lateral (
-			select `+candidateColumns+`
-			from document where ctid = any (array (
-				select ctid from document where `+joinedNumber+` = k.form collate "C"
-				union all
-				select ctid from document where `+hasSplit+` and `+splitNumber+` = k.form collate "C"
-				union all
-				select ctid from document where cited_number = k.form collate "C"
-				union all
-				select ctid from document where `+isFormerX12+` and `+formerNumber+` = k.form collate "C"
-				union all
-				(select ctid from document where `+isOrphan+` and partner_id = k.partner collate "C"
-					and `+issuerKey+` = left(k.issuer, 100) collate "C" and issue_date >= k.day order by issue_date limit 100)))
-			offset 0) d`, &form, &partner, &issuer, &date,
-	).Query(func(rows pgx.Rows) error {
+	columns.Queue(b, lookUpNumbers, &form, &partner, &issuer, &date, &links).Query(func(rows pgx.Rows) error {
 		return scanCandidates(rows, func(place int, c *Candidate) { found(place-1, c) })
 	})
 }

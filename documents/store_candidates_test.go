@@ -79,7 +79,7 @@ func TestLookupsUseTheirIndexesOnAnEmptyTable(t *testing.T) {
 		arguments string
 		indexes   []string
 	}{
-		{"'{1}', '{a}', '{a}', '{}'", []string{"document_joined_number", "document_split_number", "document_cited_number",
+		{"'{1}', '{a}', '{a}', '{}', '{}'", []string{"document_joined_number", "document_split_number", "document_cited_number",
 			"document_former_x12_number", "document_orphan"}},
 		{"'{1}', '{1}'", []string{"document_fingerprint", "supplier_account_digest"}},
 		{"'{a}', '{a}', '{}', '{}', 1", []string{"document_unscreened"}},

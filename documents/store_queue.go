@@ -45,6 +45,7 @@ type Row struct {
 	Cited       string    // the first of the NumberForms of the document that it corrects under another number
 	Fingerprint int64     // equal for invoices that differ only in their number; 0 if there is none
 	ValuesHash  int64     // equal for documents that differ only in notation; 0 if it is unknown
+	Links       []int32   // see NumberLookup; nil if every lookup of its number must find it
 
 	AS4 *header.Correlation // nil unless it arrived over AS4
 }
@@ -107,20 +108,21 @@ select unnest($1::text[]), unnest($2::uuid[]), unnest($3::text[]), unnest($4::te
   unnest($28::numeric[]), unnest($29::numeric[]), unnest($30::numeric[]), unnest($31::numeric[]), unnest($32::numeric[]), unnest($33::numeric[]),
   unnest($34::int[]), unnest($35::int[]), unnest($36::text[]), unnest($37::int[]), unnest($38::bytea[]), unnest($39::text[]), unnest($40::int[]),
   unnest($41::date[]), unnest($42::jsonb[]), unnest($43::jsonb[]), unnest($44::uuid[]), unnest($45::bytea[]), unnest($46::text[]),
-  unnest($47::int8[]), true, true, true, unnest($48::jsonb[]), unnest($49::timestamptz[]), unnest($50::int8[])`
+  unnest($47::int8[]), true, true, true, unnest($48::jsonb[]), unnest($49::timestamptz[]), unnest($50::int8[]),
+  unnest($51::text[])::int4[]`
 
 const documentColumnNames = `document_id, class, type_code, number, issue_date, function_code, test, state, revision,
   supersedes, superseded_by, cancelled_by, stamp, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, buyer_id, buyer_name,
   order_reference, currency, due_date, line_total, allowance_total, charge_total, tax_exclusive, tax_total, tax_inclusive, prepaid,
   rounding, payable, line_count, package_count, message_id, epoch, message_sha256, message_reference, message_index, purge_on, detail, segments,
-  erp_key, lineage_key, cited_number, fingerprint, shipment_indexed, shipment_current, shipment_tracked, as4, arrived_at, values_hash`
+  erp_key, lineage_key, cited_number, fingerprint, shipment_indexed, shipment_current, shipment_tracked, as4, arrived_at, values_hash, links`
 
 func queueDocuments(b *pgx.Batch, rows []Row) error {
 	var id, class, typeCode, number, issueDate, function, test, state, revision, supersedes, supersededBy, cancelledBy, stamp, messageType,
 		issuerID, issuerScheme, supplierID, supplierName, buyerID, buyerName, order, currency, dueDate columns.Column
 	var lineTotal, allowances, charges, exclusive, tax, inclusive, prepaid, rounding, payable columns.Column
 	var lines, packages, messageID, epoch, digest, reference, index, purgeOn, detail, segments columns.Column
-	var partner, key, lineage, cited, fingerprint, as4, arrivedAt, values columns.Column
+	var partner, key, lineage, cited, fingerprint, as4, arrivedAt, values, links columns.Column
 	for i := range rows {
 		r := &rows[i]
 		d := r.Document
@@ -175,6 +177,7 @@ func queueDocuments(b *pgx.Batch, rows []Row) error {
 		key.UUID(r.Key)
 		cited.TextOrNull(r.Cited)
 		values.Int8(r.ValuesHash)
+		addLinks(&links, LinksVersion+",", r.Links)
 		if r.Lineage == [32]byte{} {
 			lineage.Null()
 		} else {
@@ -200,7 +203,7 @@ func queueDocuments(b *pgx.Batch, rows []Row) error {
 		&supersedes, &supersededBy, &cancelledBy, &stamp, &messageType, &issuerID, &issuerScheme, &supplierID, &supplierName, &buyerID, &buyerName,
 		&order, &currency, &dueDate, &lineTotal, &allowances, &charges, &exclusive, &tax, &inclusive, &prepaid,
 		&rounding, &payable, &lines, &packages, &messageID, &epoch, &digest, &reference, &index, &purgeOn, &detail, &segments,
-		&key, &lineage, &cited, &fingerprint, &as4, &arrivedAt, &values)
+		&key, &lineage, &cited, &fingerprint, &as4, &arrivedAt, &values, &links)
 }
 
 // insertPackages takes a column of the rows in each parameter.

@@ -717,7 +717,8 @@ CREATE TABLE public.document (
     as4 jsonb,
     arrived_at timestamp with time zone,
     shipment_tracked boolean,
-    values_hash bigint
+    values_hash bigint,
+    links integer[]
 );
 ALTER TABLE ONLY public.document ALTER COLUMN detail SET COMPRESSION lz4;
 ALTER TABLE ONLY public.document ALTER COLUMN segments SET COMPRESSION lz4;

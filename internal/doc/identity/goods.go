@@ -26,16 +26,19 @@ func (p *pair) headerOrders() outcome {
 	return result
 }
 
+// minOrderPrefix is the number of digits from which an order number counts as the beginning of a longer one.
+const minOrderPrefix = 7
+
 // compareOrders compares two normalised order numbers. A converter may add a prefix, as in PO 4500123, or the number of a line.
 func compareOrders(a, b string) outcome {
-	const minDigits, minPrefix = 4, 7
+	const minDigits = 4
 	result := compareText(a, b)
 	if result != differ {
 		return result
 	}
 	a, b = digitsOf(a), digitsOf(b)
 	shorter := min(len(a), len(b))
-	if a == b && shorter >= minDigits || truncated(a, b) && shorter >= minPrefix {
+	if a == b && shorter >= minDigits || truncated(a, b) && shorter >= minOrderPrefix {
 		return agree
 	}
 	return differ

@@ -9,6 +9,8 @@ import (
 
 // Two suppliers may use one number, but a sender may also correct any party, or name it differently in a second format.
 // Only identifiers and the partner's history can show two suppliers. The goods can only raise a doubt.
+//
+// A reason for one supplier that precedes other-orders must rest on a value in [Facts.Links], or be an exception in [Unlinked].
 
 // SupplierReason is a reason to take two documents for those of one supplier, or of two.
 type SupplierReason struct {
@@ -19,6 +21,9 @@ type SupplierReason struct {
 
 	applies func(*pair) bool
 }
+
+// OtherOrders is the name of the last reason that can tell two summaries apart; see [Unlinked].
+const OtherOrders = "other-orders"
 
 // Is reports whether r has the given name. r may be nil.
 func (r *SupplierReason) Is(name string) bool { return r != nil && r.Name == name }
@@ -67,7 +72,7 @@ var supplierReasons = []SupplierReason{
 			"come from a partner of two suppliers, or in two formats whose suppliers cannot be compared. Or they are too large to compare.",
 	},
 	{
-		Name: "other-orders", Two: true, applies: func(p *pair) bool { return p.orders() == differ },
+		Name: OtherOrders, Two: true, applies: func(p *pair) bool { return p.orders() == differ },
 		When: "They cite different orders.",
 	},
 	{

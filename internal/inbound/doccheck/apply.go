@@ -210,6 +210,11 @@ func (ck *Check) Complete(r *Interchange, row *documents.Row) ([]*edi.Error, err
 	row.Key = id.documentKey
 	row.Fingerprint = id.storedFingerprint()
 	row.ValuesHash = id.valuesHash()
+	summary, err := p.summary()
+	if err != nil {
+		return nil, err
+	}
+	row.Links = summary.Links()
 	row.Revision = 1
 	if placed, ok := ck.placements[row.Document.ID]; ok {
 		placed.complete(row)

@@ -76,8 +76,8 @@ func (x *message) separateKey() dedup.GuardRef {
 // load reads the candidates of the groups, then locks and reads their stored keys and those of the messages.
 func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	type groupNumber struct {
-		number documents.NumberLookup
-		group  int
+		form, partner, issuer, date string
+		group                       int
 	}
 	type groupPartner struct {
 		partner string
@@ -121,8 +121,14 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		if former, differs := x.profile.FormerKey(); differs {
 			keys[dedup.GuardRef{Partner: x.Owner.ID, Key: former}] = true
 		}
-		for _, number := range x.lookups() {
-			if n := (groupNumber{number, x.group}); !asked[n] {
+		links := x.soughtLinks(m.Check)
+		if links != nil && len(m.messages(x.group)) == 1 {
+			m.narrowed[x.group] = &narrowedGroup{x: x}
+		} else {
+			links = nil
+		}
+		for _, number := range x.lookups(links) {
+			if n := (groupNumber{number.Form, number.Partner, number.IssuerKey, number.Date, x.group}); !asked[n] {
 				asked[n], numbers, groupOf = true, append(numbers, number), append(groupOf, x.group)
 			}
 		}
@@ -161,15 +167,22 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	}
 	var unindexed []*documents.Candidate
 	shipments.queue(s.Batch, m.Host, add, func(d *documents.Candidate) { unindexed = append(unindexed, d) })
-	unmapped.queue(s.Batch, func(group int, d *documents.Candidate) { add(group, d, newCandidate(m.Host, d)) })
+	addStored := func(group int, d *documents.Candidate) { add(group, d, newCandidate(m.Host, d)) }
+	unmapped.queue(s.Batch, addStored)
 	renumbered.queue(s.Batch)
 	m.heldCopies = map[postRef][]posting.HeldCopy{}
 	held.queue(s.Batch)
-	documents.QueueLookups(s.Batch, numbers, func(i int, d *documents.Candidate) {
-		add(groupOf[i], d, newCandidate(m.Host, d))
-	})
+	documents.QueueLookups(s.Batch, numbers, func(i int, d *documents.Candidate) { addStored(groupOf[i], d) })
+	var narrowed []*message
+	for _, n := range m.narrowed {
+		narrowed = append(narrowed, n.x)
+	}
+	queueHeldFor(s.Batch, narrowed, func(x *message, _ uuid.UUID) { m.narrowed[x.group].held = true })
 	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("look up documents by number: %w", err)
+	}
+	if err := m.widenGroups(ctx, s, addStored); err != nil {
+		return err
 	}
 	if err := m.loadImporters(ctx, s.Conn); err != nil {
 		return err
@@ -181,9 +194,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		return err
 	}
 	m.crowded = shipments.crowded()
-	if err := m.findPossibleOriginals(ctx, s, func(group int, d *documents.Candidate) {
-		add(group, d, newCandidate(m.Host, d))
-	}); err != nil {
+	if err := m.findPossibleOriginals(ctx, s, addStored); err != nil {
 		return err
 	}
 	refs := slices.SortedFunc(maps.Keys(keys), dedup.GuardRef.Compare)
@@ -191,6 +202,9 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	dedup.QueueGuardRead(s.Batch, refs, m.guards)
 	if err := s.Flush(ctx); err != nil {
 		return fmt.Errorf("lock document keys: %w", err)
+	}
+	if err := m.completeLineages(ctx, s, addStored); err != nil {
+		return err
 	}
 	if err := m.setImportsAside(); err != nil {
 		return err

@@ -19,8 +19,8 @@ import (
 // lookup is bounded.
 
 const (
-	sampledIssuers      = 12   // of a partner
-	sampledArrivals     = 1000 // the messages of an interchange that are searched for further issuers
+	sampledIssuers      = documents.UnlinkedSample // of a partner
+	sampledArrivals     = 1000                     // the messages of an interchange that are searched for further issuers
 	documentsPerIssuer  = 50
 	sampledInterchanges = 50
 )
@@ -154,20 +154,29 @@ func (m *matcher) resolveSuspects(ctx context.Context, tx *pgtx.Tx, x *message, 
 
 // queueHeldVersions finds the documents for which versions of a message were held, if its candidates have other issuers.
 func (m *matcher) queueHeldVersions(b *pgx.Batch) error {
-	var refs []postRef
-	var partners, numbers, keys, suppliers columns.Column
+	var asking []*message
 	err := m.eachMessage(func(x *message) error {
-		if slices.ContainsFunc(m.candidates[x.group], func(c *candidate) bool { return x.facts.MayHaveOtherIssuer(c.Facts) }) {
-			refs = append(refs, x.ref)
-			partners.Text(x.Owner.ID)
-			numbers.Text(x.profile.Number)
-			keys.Bytes(x.key[:])
-			suppliers.Text(x.profile.SupplierName)
+		otherIssuer := func(c *candidate) bool { return x.facts.MayHaveOtherIssuer(c.Facts) }
+		if m.narrowed[x.group] == nil && slices.ContainsFunc(m.candidates[x.group], otherIssuer) { // see widenGroups
+			asking = append(asking, x)
 		}
 		return nil
 	})
-	if len(refs) == 0 {
-		return err
+	queueHeldFor(b, asking, func(x *message, original uuid.UUID) { m.history.heldFor[comparedPair{x.ref, original}] = true })
+	return err
+}
+
+// queueHeldFor queues a lookup of the documents for which versions of the messages were held.
+func queueHeldFor(b *pgx.Batch, messages []*message, found func(x *message, original uuid.UUID)) {
+	if len(messages) == 0 {
+		return
+	}
+	var partners, numbers, keys, suppliers columns.Column
+	for _, x := range messages {
+		partners.Text(x.Owner.ID)
+		numbers.Text(x.profile.Number)
+		keys.Bytes(x.key[:])
+		suppliers.Text(x.profile.SupplierName)
 	}
 	columns.Queue(b, `
 		select k.place, h.original_id
@@ -182,12 +191,11 @@ func (m *matcher) queueHeldVersions(b *pgx.Batch) error {
 		var place int
 		var original uuid.UUID
 		_, err := pgx.ForEachRow(rows, []any{&place, &original}, func() error {
-			m.history.heldFor[comparedPair{refs[place-1], original}] = true
+			found(messages[place-1], original)
 			return nil
 		})
 		return err
 	})
-	return err
 }
 
 // withHeld adds whether a version of x was held for c or for another revision of c.

@@ -25,6 +25,7 @@ type matcher struct {
 	*Check
 	batch      []int // indexes into Check.groups
 	candidates map[int][]*candidate
+	narrowed   map[int]*narrowedGroup
 	index      *groupIndex           // see candidatesOf
 	crowded    map[shipment.Key]bool // see partlyCompared
 	guards     map[dedup.GuardRef]*dedup.Guard
@@ -63,7 +64,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 		return nil
 	}
 	ck.correctionsFirst(batch)
-	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{},
+	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{}, narrowed: map[int]*narrowedGroup{},
 		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}, renumbered: map[postRef]*posting.Ref{},
 		history: newHistory(), followed: map[postRef][]string{}, unsure: map[postRef]bool{}}
 	if err := m.load(ctx, tx); err != nil {

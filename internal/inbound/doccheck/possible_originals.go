@@ -20,13 +20,13 @@ import (
 // file finds the documents that it could then be meant for, and the orphaned corrections that could be meant for a new document.
 
 // lookups returns the lookups for the candidates of a message.
-func (x *message) lookups() []documents.NumberLookup {
+func (x *message) lookups(links []int32) []documents.NumberLookup {
 	forms := x.facts.Lookups()
 	list := make([]documents.NumberLookup, len(forms))
 	for i, form := range forms {
-		list[i].Form = form
+		list[i] = documents.NumberLookup{Form: form, Partner: x.Owner.ID, Links: links}
 	}
-	list[0].Partner, list[0].IssuerKey, list[0].Date = x.Owner.ID, x.facts.IssuerKey, x.facts.Date
+	list[0].IssuerKey, list[0].Date = x.facts.IssuerKey, x.facts.Date
 	return list
 }
 
