@@ -16,14 +16,20 @@ type sustainedCase struct {
 	name     string
 	partners int
 	checks   bool // the payment checks are on
+	compared bool // with -against
 }
 
-// Only the first case is compared with -against, and goes on to drain backlogs.
-var sustainedCases = []sustainedCase{{"20", costPartners, false}, {"hub", 1, false}, {"checks", costPartners, true}}
+// Only the first case goes on to drain backlogs.
+var sustainedCases = []sustainedCase{
+	{name: "20", partners: costPartners, compared: true},
+	{name: "hub", partners: 1},
+	{name: "checks", partners: costPartners, checks: true, compared: true},
+}
 
 // sustainedResult is the outcome of one case with one program.
 type sustainedResult struct {
-	label string
+	label    string
+	baseline *sustainedResult // of the other program, if any
 
 	load                  resources
 	rate                  float64 // invoices a second at the webhook
@@ -46,14 +52,13 @@ func (b *bench) sustained(ctx context.Context, cases string, duration time.Durat
 	}
 	defer func() { err = errors.Join(err, remove()) }()
 	var results []*sustainedResult
-	var compared []*sustainedResult
 	for name := range strings.SplitSeq(cases, ",") {
 		at := slices.IndexFunc(sustainedCases, func(c sustainedCase) bool { return c.name == name })
 		if at < 0 {
 			return fmt.Errorf("-cases %q: expected 20, hub or checks", name)
 		}
 		for i, program := range programs {
-			if i > 0 && at > 0 {
+			if i > 0 && !sustainedCases[at].compared {
 				break
 			}
 			r := &sustainedRun{sustainedCase: sustainedCases[at], bench: b, duration: duration}
@@ -63,10 +68,10 @@ func (b *bench) sustained(ctx context.Context, cases string, duration time.Durat
 				r.profiles = b.profiles
 			} else {
 				r.label += ", " + program
+				results[len(results)-1].baseline = &r.sustainedResult
 			}
 			if at == 0 {
 				r.stored = max(stored, 1)
-				compared = append(compared, &r.sustainedResult)
 			}
 			if err := r.measure(ctx); err != nil {
 				return fmt.Errorf("case %s: %w", r.label, err)
@@ -75,10 +80,10 @@ func (b *bench) sustained(ctx context.Context, cases string, duration time.Durat
 			results = append(results, &r.sustainedResult)
 		}
 	}
-	return printSustained(results, compared)
+	return printSustained(results)
 }
 
-func printSustained(results, compared []*sustainedResult) error {
+func printSustained(results []*sustainedResult) error {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', tabwriter.AlignRight)
 	each := func(r resources) string {
 		return fmt.Sprintf("%.2f\t%.2f", milliseconds(r.gateway)/float64(r.invoices), milliseconds(r.database)/float64(r.invoices))
@@ -88,16 +93,22 @@ func printSustained(results, compared []*sustainedResult) error {
 		fmt.Fprintf(w, "%s\t%.0f\t%.2f\t%.1f\t%.0f\t%s\t%d\t%d\t\n", r.label, r.rate, r.lastFifth/r.firstFifth, r.longestDelay.Seconds(),
 			r.limit, each(r.load), r.peak>>20, r.pending)
 	}
-	if len(compared) > 0 {
+	drained := slices.DeleteFunc(slices.Clone(results), func(r *sustainedResult) bool { return r.stored == 0 })
+	if len(drained) > 0 {
 		fmt.Fprintln(w, "\nbacklog\tper second\tstored invoices\tgateway, ms\tdatabase, ms\tpeak with 1 MB invoices, MiB\t")
 	}
-	for _, r := range compared {
+	for _, r := range drained {
 		fmt.Fprintf(w, "%s\t%.0f\t%d\t%s\t%d\t\n", r.label, r.drainRate, r.stored, each(r.drain), r.peakWithLarge>>20)
 	}
-	if len(compared) == 2 {
-		now, before := compared[0], compared[1]
-		fmt.Fprintf(w, "\nRelative to the other program: sustained rate %.2f, CPU time for a backlog %.2f\n",
-			now.rate/before.rate, now.drain.cpuEach()/before.drain.cpuEach())
+	for _, r := range results {
+		if r.baseline == nil {
+			continue
+		}
+		fmt.Fprintf(w, "\nCase %s, relative to the other program: sustained rate %.2f, CPU time %.2f\n",
+			r.label, r.rate/r.baseline.rate, r.load.cpuEach()/r.baseline.load.cpuEach())
+		if r.stored > 0 {
+			fmt.Fprintf(w, "CPU time for a backlog: %.2f\n", r.drain.cpuEach()/r.baseline.drain.cpuEach())
+		}
 	}
 	var behind error
 	for _, r := range results {

@@ -30,6 +30,10 @@ const (
 	largeBacklog     = 60 // invoices of 1 MB
 	sampleReads      = 2000
 	rampUp           = 10 * time.Second // of the load, before its rate counts
+
+	// settledAfter is the age from which countPending reads an invoice no more, so that its own cost does not grow. An invoice
+	// that is released later counts as pending until the end.
+	settledAfter = 30 * time.Second
 )
 
 // sustainedRun measures one case with one program.
@@ -176,15 +180,26 @@ func (r *sustainedRun) sendLoad(ctx context.Context) (err error) {
 
 // countPending keeps pending at the number of invoices that have reached the webhook, but are not yet released for payment.
 func (r *sustainedRun) countPending(ctx context.Context, until time.Time, pending *atomic.Int64) error {
+	var settled int64 // released, and older than from
+	from := idAt(time.Unix(0, 0))
 	for ; time.Now().Before(until); time.Sleep(500 * time.Millisecond) {
-		released, err := r.site.Count(ctx, `select count(*) from payment where status = 'released'`)
-		if err != nil {
+		next := idAt(time.Now().Add(-settledAfter))
+		var older, newer int64
+		if err := r.site.Pool.QueryRow(ctx, `
+			select count(*) filter (where document_id < $2), count(*) filter (where document_id >= $2)
+			from payment where status = 'released' and document_id >= $1`, pgx.QueryExecModeExec, from, next).Scan(&older, &newer); err != nil {
 			return err
 		}
+		settled += older
+		from = next
+		released := settled + newer
 		pending.Store(max(0, int64(r.hook.arrivedBetween(time.Time{}, time.Now()))-released))
 	}
 	return nil
 }
+
+// idAt returns the least UUIDv7 of a time.
+func idAt(t time.Time) string { return fmt.Sprintf("%012x%020d", t.UnixMilli(), 0) }
 
 // whilePaused calls send while the subscription is paused.
 func (r *sustainedRun) whilePaused(ctx context.Context, send func() error) error {
