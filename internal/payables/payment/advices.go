@@ -46,7 +46,7 @@ func (b *batch) queueInvoicesOfAdvices(ctx context.Context, writes *pgx.Batch, a
 			}
 		}
 	}
-	if len(keys) > 0 { // the range on the key has the same purpose as in nearest
+	if len(keys) > 0 { // the range on the key has the same purpose as in keyScans
 		writes.Queue(`
 			update payment set due = true
 			where not due and (status <> 'released' or received_at > $3) and document_id = any (array(

@@ -2,17 +2,13 @@ package payment
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
@@ -91,56 +87,27 @@ type search struct {
 	bill    *storedBill
 }
 
-// nearest selects the bills with a key that were received just before and after a document, so that later arrivals never
-// displace the original of an invoice that is assessed again. With an equality on the key, the planner would expect few
-// rows, and might read and sort them all.
-var nearest = strings.ReplaceAll(`
-	select k.search, string_agg(int8send(k.key) || uuid_send(c.document_id), '')
-	from unnest($1::int4[], $2::int8[], $3::uuid[]) as k (search, key, id) cross join lateral (
-		(select document_id from payment_bill_key where (bill_key, document_id) < (k.key, k.id) and bill_key >= k.key
-			order by bill_key desc, document_id desc limit N)
-		union all
-		(select document_id from payment_bill_key where (bill_key, document_id) > (k.key, k.id) and bill_key <= k.key
-			order by bill_key, document_id limit N)) as c
-	group by 1`, "N", strconv.Itoa(billing.MaxCandidates))
-
 // findCandidates returns the candidates for each search, oldest first.
 func (a *assessment) findCandidates(ctx context.Context, searches []search) ([][]*storedBill, error) {
 	if len(searches) == 0 {
 		return nil, nil
 	}
-	var place, key, document columns.Column
+	var probes []probe
 	for i, s := range searches {
 		for _, scope := range a.scopes[s.invoice] {
-			for _, probe := range s.bill.Probes(scope.organisation, scope.supplier) {
-				place.Int4(int32(i))
-				key.Int8(probe)
-				document.UUID(s.bill.document)
+			for _, key := range s.bill.Probes(scope.organisation, scope.supplier) {
+				probes = append(probes, probe{i, key, s.bill.document})
 			}
 		}
 	}
 	found := make([][]uuid.UUID, len(searches))
 	crowded := make([][]int64, len(searches))
-	counts := map[int64]int{}
-	var b pgx.Batch
-	columns.Queue(&b, nearest, &place, &key, &document).Query(func(rows pgx.Rows) error {
-		var i int
-		var ids []byte
-		_, err := pgx.ForEachRow(rows, []any{&i, &ids}, func() error {
-			const keySize = 8
-			clear(counts)
-			for row := range slices.Chunk(ids, keySize+len(uuid.Nil)) {
-				found[i] = append(found[i], uuid.UUID(row[keySize:]))
-				key := int64(binary.BigEndian.Uint64(row))
-				if counts[key]++; counts[key] == billing.MaxCandidates {
-					crowded[i] = append(crowded[i], key)
-				}
-			}
-			return nil
-		})
-		return err
-	})
-	if err := a.tx.SendBatch(ctx, &b).Close(); err != nil {
+	if err := eachNearest(ctx, a.tx, probes, func(p probe, ids []uuid.UUID) {
+		found[p.search] = append(found[p.search], ids...)
+		if len(ids) >= billing.MaxCandidates {
+			crowded[p.search] = append(crowded[p.search], p.key)
+		}
+	}); err != nil {
 		return nil, fmt.Errorf("find similar invoices: %w", err)
 	}
 	further, incomplete, err := a.probeInFull(ctx, searches, func(i int, organisation, supplier string) []int64 {
