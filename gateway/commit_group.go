@@ -172,9 +172,10 @@ func (g *Gateway) commitPlans(plans []*plan) ([]*rowSet, error) {
 	defer tx.End()
 	tx.Point(ctx, "begin")
 	tx.Batch.Queue("set local lock_timeout = '20ms'")
+	formerKeys := queueFormerTransportKeys(tx.Batch, plans)
 	g.queueClaims(tx, plans...)
 	if tx.Flush(ctx) != nil || doccheck.Screen(ctx, tx, g.documentChecks(plans)...) != nil ||
-		slices.ContainsFunc(plans, (*plan).conflicts) {
+		len(formerKeys) > 0 || slices.ContainsFunc(plans, (*plan).conflicts) {
 		return nil, errAlone
 	}
 	// The writes wait for no key, but they may wait for another group that is extending the same table.

@@ -45,9 +45,6 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 	}
 
 	in.cacheKey, in.cacheGeneration = key, g.recent.currentGeneration()
-	if err := g.lookUpFormerTransportID(ctx, in); err != nil {
-		return nil, err
-	}
 
 	// Copies of one message take turns in this process, so that they do not each hold a database connection.
 	unlock, err := g.lockKeysInTurn(ctx, in)

@@ -26,6 +26,9 @@ func (g *Gateway) lookUpAndAnswerDuplicate(ctx context.Context, in *deliveryStat
 		return nil, err
 	}
 	defer release()
+	if err := g.lookUpFormerTransportID(ctx, in); err != nil {
+		return nil, err
+	}
 	if err := g.allowAcceptedDuplicates(ctx, in); err != nil {
 		return nil, err
 	}
@@ -71,7 +74,8 @@ func (g *Gateway) lookUp(ctx context.Context, in *deliveryState) error {
 	}
 	refs := dedup.SortRefs(append(append(in.refs(), earlier...), in.formerPayloadKey()...))
 	// A batch hands out each key once, so only keys that this delivery has locked in the process can be batched.
-	if err := g.readKeys(ctx, in, refs, in.mode.isLimited() && len(earlier)+len(in.alsoLock) == 0); err != nil {
+	allLocked := len(earlier)+len(in.alsoLock) == 0 && !in.hasFormerKey
+	if err := g.readKeys(ctx, in, refs, in.mode.isLimited() && allLocked); err != nil {
 		return wrap("look up keys", err)
 	}
 	if in.purged, in.lookedUp = nil, nil; len(in.keys) > 0 {

@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"math"
 	"testing"
+	"time"
 
+	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 )
 
@@ -70,5 +73,36 @@ func TestOutcomesWithoutALookup(t *testing.T) {
 	}
 	if n := roundTrips(); n != 3 {
 		t.Errorf("after a duplicate, a new delivery takes %d round trips, want 3", n)
+	}
+}
+
+// An earlier release may have stored a message under another spelling of its transport ID.
+func TestAFormerTransportIDIsFoundWithoutALookup(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	original := interchange("A", message{number: "A"})
+	if _, err := r.deliver("acme", "<a>", original); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		id, payload string
+		want        gateway.Verdict
+		posted      int
+	}{
+		{"a", interchange("B", message{number: "B", amount: "7.00"}), gateway.Drift, 1},
+		{"a", original, gateway.Duplicate, 1},
+		{"c", interchange("C", message{number: "C", amount: "8.00"}), gateway.First, 2},
+	} {
+		p, payload := r.by["acme"], r.text(c.payload)
+		key, former := dedup.TransportKey("http", p.Organisation, c.id), dedup.TransportKey("http", p.Organisation, "<"+c.id+">")
+		r.SkipLookups("acme")
+		got, err := r.Receive(t.Context(), &gateway.Delivery{Transport: "http", Partner: p, Payload: edi.Bytes([]byte(payload)),
+			SHA256: sha(payload), Received: time.Now(), Render: render, TransportID: key, FormerTransportIDs: []string{key, former}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if posted := r.posted(); got.Verdict != c.want || posted != c.posted {
+			t.Errorf("%s: verdict %s with %d documents, want %s with %d", c.id, got.Verdict, posted, c.want, c.posted)
+		}
 	}
 }

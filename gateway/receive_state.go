@@ -46,6 +46,7 @@ type deliveryState struct {
 	overRejectionQuota bool               // the partner's daily quota of stored rejections is used up
 	lookedUp           map[dedup.Ref]bool // keys that have been looked up
 	attempts           int                // lookups, including a skipped one
+	hasFormerKey       bool               // key was replaced by one of FormerTransportIDs
 	assumedNew         bool               // the lookup was skipped; see expectsNewKeys
 	purged             []dedup.Ref        // keys that the transport ID carried but that no longer exist
 	written            []*journal.Acknowledgement
