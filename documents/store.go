@@ -21,7 +21,8 @@ var ErrNotFound = errors.New("no such document")
 
 // Store reads documents.
 type Store struct {
-	Pool *pgxpool.Pool
+	Pool   *pgxpool.Pool
+	Recent *Recent // for reading many documents together; may be nil
 }
 
 // Stored is a document as read from the database.

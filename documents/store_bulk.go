@@ -41,14 +41,7 @@ func (refs Refs) Distinct() Refs {
 
 // Load returns part of each document that exists, oldest first.
 func (refs Refs) Load(ctx context.Context, q Querier, part Part) ([]Stored, error) {
-	if len(refs) == 0 {
-		return nil, nil
-	}
-	list, err := refs.selection().load(ctx, q, part)
-	if err != nil {
-		return nil, fmt.Errorf("read documents: %w", err)
-	}
-	return list, nil
+	return (*Recent)(nil).Load(ctx, q, refs, part)
 }
 
 // EachLine passes the lines of the documents to visit, in order, without holding them all in memory.
@@ -63,15 +56,17 @@ func (refs Refs) EachLine(ctx context.Context, q Querier, visit func(document uu
 type selection struct {
 	partners []string
 	ids      []uuid.UUID
+
+	cached map[uuid.UUID]recentEntry // those whose detail and lines load need not read
 }
 
 func (refs Refs) selection() selection {
 	partners, ids := refs.Distinct().Arrays()
-	return selection{partners, ids}
+	return selection{partners: partners, ids: ids}
 }
 
 func selectOne(partner string, id uuid.UUID) selection {
-	return selection{[]string{partner}, []uuid.UUID{id}}
+	return selection{partners: []string{partner}, ids: []uuid.UUID{id}}
 }
 
 // isSelected is the condition for the rows of the current document in forEachSelected.

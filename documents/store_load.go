@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -115,12 +116,17 @@ func load(ctx context.Context, q Querier, partner string, ids []uuid.UUID, part 
 }
 
 func (s selection) load(ctx context.Context, q Querier, part Part) ([]Stored, error) {
-	rest := `d.detail, d.segments`
+	detail, args := `d.detail`, []any{s.partners, s.ids}
+	if len(s.cached) > 0 {
+		detail = `case when d.document_id = any($3) then jsonb_build_object('findings', d.detail -> 'findings') else d.detail end`
+		args = append(args, slices.Collect(maps.Keys(s.cached)))
+	}
+	rest := detail + `, d.segments`
 	switch part {
 	case Columns:
 		rest = `'{}'::jsonb, null::jsonb`
 	case WithDetail:
-		rest = `d.detail, null::jsonb`
+		rest = detail + `, null::jsonb`
 	case WithAdjustments:
 		rest = `case when d.detail -> 'order' is not null then jsonb_build_object('order', d.detail -> 'order')
   when d.detail #> '{invoice,foreign_totals}' is null and d.detail #> '{invoice,allowance_charges}' is null then '{}'::jsonb
@@ -129,7 +135,7 @@ func (s selection) load(ctx context.Context, q Querier, part Part) ([]Stored, er
 	}
 	rows, err := pgrows.Generic(q).Query(ctx, forEachSelected(`select `+storedColumns+`, `+rest+`
 from document d
-where `+isSelected), s.partners, s.ids)
+where `+isSelected), args...)
 	if err != nil {
 		return nil, err
 	}
@@ -139,6 +145,9 @@ where `+isSelected), s.partners, s.ids)
 			return d, err
 		}
 		d.Segments = segments
+		if e, ok := s.cached[d.ID]; ok {
+			unpack(e.detail, &d.Detail)
+		}
 		return d, json.Unmarshal(detail, &d.Detail)
 	})
 	if err != nil || part < WithRows {
@@ -146,10 +155,20 @@ where `+isSelected), s.partners, s.ids)
 	}
 	of := make(map[uuid.UUID]*Stored, len(list))
 	hasPackages := slices.ContainsFunc(list, func(d Stored) bool { return d.PackageCount > 0 })
+	var uncached Refs
 	for i := range list {
 		d := &list[i]
+		if e, ok := s.cached[d.ID]; ok {
+			unpack(e.lines, &d.Lines)
+			continue
+		}
 		of[d.ID], d.Lines, d.Packages = d, slices.Grow(d.Lines, d.LineCount), slices.Grow(d.Packages, d.PackageCount)
+		uncached = append(uncached, Ref{Partner: d.Partner, ID: d.ID})
 	}
+	if len(uncached) == 0 {
+		return list, nil
+	}
+	s = uncached.selection()
 	if err := loadLines(ctx, q, s, of, 0, math.MaxInt32); err != nil {
 		return nil, fmt.Errorf("lines: %w", err)
 	}

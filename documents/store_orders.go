@@ -96,7 +96,7 @@ where not d.test`, partners, numbers)
 }
 
 // QueueReplaceFindings replaces those findings of a stored document that have one of the codes. It serves checks that
-// run after the document was received.
+// run after the document was received. No other part of the detail may ever change; see [Recent].
 func QueueReplaceFindings(b *pgx.Batch, partner string, id uuid.UUID, codes []string, findings []Finding) error {
 	added, err := json.Marshal(append([]Finding{}, findings...))
 	if err != nil {

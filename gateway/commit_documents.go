@@ -82,11 +82,11 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 			events = g.appendCreated(events, &d)
 		}
 		if posted += len(chunk); tx.Hook != nil && len(chunk) > 0 {
-			queueDocuments(ctx, tx, chunk[:1])
+			g.queueDocuments(ctx, tx, chunk[:1])
 			tx.Point(ctx, "first document")
 			chunk = chunk[1:]
 		}
-		if queueDocuments(ctx, tx, chunk); !full {
+		if g.queueDocuments(ctx, tx, chunk); !full {
 			return nil
 		}
 		tx.Check(outbox.QueueEvents(tx.Batch, events))
@@ -113,11 +113,12 @@ func (g *Gateway) writeDocuments(ctx context.Context, tx *pgtx.Tx, plans []*plan
 
 // queueDocuments queues one statement per table. Many lines or packages take several, and the database stores each
 // while the next is encoded.
-func queueDocuments(ctx context.Context, tx *pgtx.Tx, chunk []postedDocument) {
+func (g *Gateway) queueDocuments(ctx context.Context, tx *pgtx.Tx, chunk []postedDocument) {
 	rows := make([]documents.Row, len(chunk))
 	for i := range chunk {
 		rows[i] = chunk[i].Row
 	}
+	g.NewDocuments.Add(rows)
 	tx.Check(documents.QueueInParts(tx.Batch, rows, func() error { return tx.Start(ctx) }))
 }
 

@@ -46,7 +46,7 @@ func (g *Gateway) isolateFailure(ctx context.Context, pl *plan, cause error) int
 	tried, states := 0, map[string]bool{}
 	var bisect func(docs []postedDocument) error
 	bisect = func(docs []postedDocument) error {
-		rejected, err := tx.Try(ctx, func() { queueDocuments(ctx, tx, docs) })
+		rejected, err := tx.Try(ctx, func() { g.queueDocuments(ctx, tx, docs) })
 		if rejected == nil || err != nil || len(docs) == 0 {
 			return err
 		}

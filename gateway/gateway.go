@@ -118,6 +118,8 @@ type Gateway struct {
 	// Recent is the size in bytes of the cache of recent responses, which is used to answer duplicates. If it is zero,
 	// the cache is disabled.
 	Recent int64
+	// NewDocuments, if not nil, gets the documents that are stored.
+	NewDocuments *documents.Recent
 	// SpoolDir is the directory for the unnamed temporary files of large deliveries. If it is empty, the system's
 	// temporary directory is used.
 	SpoolDir string

@@ -137,8 +137,10 @@ func (p *part) withoutContent() *part {
 }
 
 // Doubt empties the response cache and disables it until Trust is called. Call Doubt when the database may have been
-// restored to an earlier state, because the cached deliveries may then be missing from the database.
+// restored to an earlier state, because the cached deliveries may then be missing from the database. It also empties
+// NewDocuments.
 func (g *Gateway) Doubt() {
+	g.NewDocuments.Clear()
 	c := &g.recent
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -52,7 +52,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 		NoWorkers: s.config.Workers == 0, NoEventWorkers: s.config.EventWorkers == 0,
 
 		// Stores.
-		Accounts: admin.accounts, Partners: admin.partners, Documents: documents.Store{Pool: pool},
+		Accounts: admin.accounts, Partners: admin.partners, Documents: documents.Store{Pool: pool, Recent: s.gateway.NewDocuments},
 		Directory: admin.directory, Inbox: dedup.Inbox{Pool: pool}, Alerts: dedup.Alerts{Pool: pool}, Jobs: dedup.Jobs{Pool: pool},
 		Journal: journal.Reader{Pool: pool}, Archive: s.archive, Habits: habits.Store{Pool: pool},
 		Effects: outbox.Effects{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Outgoing: outbox.Outgoing{Pool: pool},

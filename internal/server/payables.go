@@ -12,7 +12,7 @@ import (
 func (s *Server) newPayables() {
 	s.newERP()
 	pool, directory := s.database.Pool, s.Admin.directory
-	payments := &payment.Store{Pool: pool, Partners: directory.Partners, Organisation: directory.Organisation,
+	payments := &payment.Store{Pool: pool, Recent: s.gateway.NewDocuments, Partners: directory.Partners, Organisation: directory.Organisation,
 		Now: s.clock.Now, NewID: s.clock.NewID, Decided: respond.RequestForDecision,
 		Changed: respond.AfterChange(erp.QueueChange), Router: s.Admin.erp.Router}
 	s.payables = &payables.Layer{Gateway: s.gateway, Payments: payments, ERP: s.Admin.erp, NewMatcher: s.newMatcher,
@@ -20,7 +20,7 @@ func (s *Server) newPayables() {
 }
 
 func (s *Server) newMatcher() *matching.Matcher {
-	return &matching.Matcher{Pool: s.database.Pool, Partner: s.Admin.directory.Partner, Now: s.clock.Now,
+	return &matching.Matcher{Pool: s.database.Pool, Recent: s.gateway.NewDocuments, Partner: s.Admin.directory.Partner, Now: s.clock.Now,
 		NewID: s.clock.NewID, Log: s.log, Outbound: s.submissions.Store, ReadSent: s.submissions.Read,
 		Partners: s.Admin.directory.Partners, Organisation: s.Admin.directory.Organisation, Decisions: payment.Decisions}
 }

@@ -277,7 +277,7 @@ func (s *Server) newGateway() (err error) {
 	s.gateway = &gateway.Gateway{
 		Pool: pool, Notices: s.database.notices, NoRoom: s.refuseDeliveries,
 		Spool:    &gateway.Spool{Dir: c.SpoolDir, Cap: c.SpoolCap, Gauge: s.metrics.SpoolBytes, NoRoom: s.spoolVolume.NoRoom},
-		SpoolDir: c.SpoolDir, Recent: s.responseCacheSize(),
+		SpoolDir: c.SpoolDir, Recent: s.responseCacheSize(), NewDocuments: &documents.Recent{},
 		Formats: formats.All(c.Tables), Handlers: documents.Handlers(), JudgeAccounts: payables.JudgeAccounts,
 		Partner: directory.Partner, Partners: directory.Partners,
 		Senders: directory.BySender, Organisations: directory, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,

@@ -31,7 +31,7 @@ func (r Reader) Each(ctx context.Context, out *Output, refs documents.Refs, v Vi
 	var sizes []documents.Size // of refs[done:], as far as they are measured
 	for done := 0; done < len(refs); {
 		if len(sizes) == 0 {
-			if sizes, err = refs[done:].MeasureFirst(ctx, r.Store.Pool, v.Part == documents.WithRows); err != nil {
+			if sizes, err = r.Store.Recent.MeasureFirst(ctx, r.Store.Pool, refs[done:], v.Part == documents.WithRows); err != nil {
 				return err
 			}
 		}
@@ -60,7 +60,7 @@ func (r Reader) First(ctx context.Context, refs documents.Refs, visit func(i int
 	if len(refs) == 0 {
 		return nil
 	}
-	sizes, err := refs.MeasureFirst(ctx, r.Store.Pool, true)
+	sizes, err := r.Store.Recent.MeasureFirst(ctx, r.Store.Pool, refs, true)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func firstGroup(sizes []documents.Size, part documents.Part, limit int64) (n int
 func (r Reader) visitGroup(ctx context.Context, out *Output, group documents.Refs, first int, bytes int64, v Visitor) error {
 	full := false
 	err := r.Render(ctx, out, bytes, func() error {
-		list, err := group.Load(ctx, r.Store.Pool, v.Part)
+		list, err := r.Store.Recent.Load(ctx, r.Store.Pool, group, v.Part)
 		found := make(map[uuid.UUID]*documents.Stored, len(list))
 		for i := range list {
 			d := &list[i]

@@ -58,7 +58,7 @@ func (b *batch) indexReceived(ctx context.Context, refs documents.Refs) error {
 func (b *batch) readReceived(ctx context.Context, refs documents.Refs, use func([]summary) error) error {
 	var postponed error
 	for chunk := range slices.Chunk(refs.Distinct(), headersAtOnce) {
-		headers, err := chunk.Load(ctx, b.tx, documents.WithDetail)
+		headers, err := b.Recent.Load(ctx, b.tx, chunk, documents.WithDetail)
 		if err != nil {
 			return err
 		}
@@ -142,7 +142,7 @@ func (b *batch) summariseStored(ctx context.Context, q pgrows.Querier, headers [
 			return nil, err
 		}
 	}
-	return docs, all.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) {
+	return docs, b.Recent.EachLine(ctx, q, all, func(id uuid.UUID, l *documents.Line) {
 		if d := byID[id]; len(d.Lines) <= maxLines { // one more is enough to show that the chain is too large
 			d.Add([]documents.Line{*l})
 		}

@@ -44,6 +44,7 @@ import (
 // Calls of Pass and Follow must not overlap.
 type Matcher struct {
 	Pool     *pgxpool.Pool
+	Recent   *documents.Recent                 // may be nil
 	Partner  func(id string) *partners.Partner // nil if the partner is unknown
 	Partners func() []*partners.Partner
 	Now      func() time.Time

@@ -59,7 +59,7 @@ func (b *batch) run(ctx context.Context) error {
 	if err != nil || len(chosen) == 0 {
 		return err
 	}
-	invoices, err := chosen.Load(ctx, b.tx, documents.WithDetail)
+	invoices, err := b.Recent.Load(ctx, b.tx, chosen, documents.WithDetail)
 	if err != nil {
 		return err
 	}

@@ -205,7 +205,7 @@ func (b *batch) indexPage(ctx context.Context, refs documents.Refs) (int, error)
 	if err := b.inheritAssignments(ctx, stored); err != nil {
 		return 0, err
 	}
-	return n, storedBills{}.index(ctx, b.tx, b.comparisons, b.partners, invoices, statuses)
+	return n, storedBills{}.index(ctx, b.tx, b.comparisons, b.Recent, b.partners, invoices, statuses)
 }
 
 // adoptCancelled gives a status to those of the ended invoices that are unchecked or older than payment statuses, and

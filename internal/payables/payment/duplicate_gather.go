@@ -55,7 +55,7 @@ func (a *assessment) checksDuplicates(x *Payment) bool {
 func (a *assessment) gatherDuplicates(ctx context.Context, list []*Payment) (related []uuid.UUID, err error) {
 	a.duplicateState = duplicateState{bills: map[uuid.UUID]*billing.Bill{}, similar: map[uuid.UUID]*similarBills{},
 		stored: storedBills{}, headers: map[uuid.UUID]*documents.Stored{}}
-	if err := a.stored.index(ctx, a.tx, a.comparisons, a.partners, a.invoices, list); err != nil {
+	if err := a.stored.index(ctx, a.tx, a.comparisons, a.Recent, a.partners, a.invoices, list); err != nil {
 		return nil, err
 	}
 	for _, step := range []func(context.Context) error{a.findScopes, a.compareBills, a.findImported} {

@@ -87,8 +87,8 @@ func (s storedBills) read(ctx context.Context, tx pgx.Tx, ids []uuid.UUID) error
 
 // index adds the bills of invoices, and stores those that are new. The invoices need their detail, and statuses has
 // their payments, if any.
-func (s storedBills) index(ctx context.Context, tx pgx.Tx, comparisons *matching.Comparisons, byID map[string]*partners.Partner,
-	invoices map[uuid.UUID]*documents.Stored, statuses []*Payment,
+func (s storedBills) index(ctx context.Context, tx pgx.Tx, comparisons *matching.Comparisons, recent *documents.Recent,
+	byID map[string]*partners.Partner, invoices map[uuid.UUID]*documents.Stored, statuses []*Payment,
 ) error {
 	if err := s.read(ctx, tx, slices.Collect(maps.Keys(invoices))); err != nil {
 		return err
@@ -104,7 +104,7 @@ func (s storedBills) index(ctx context.Context, tx pgx.Tx, comparisons *matching
 		Key:   func(d *documents.Stored) billKey { return billKey(d.ID) },
 		Lines: func(d *documents.Stored) int { return d.LineCount },
 		Do: func(ctx context.Context, q pgrows.Querier, invoices []*documents.Stored) ([]*billing.Bill, error) {
-			return buildBills(ctx, q, byID, invoices)
+			return buildBills(ctx, q, recent, byID, invoices)
 		},
 	}.Run(ctx, comparisons, tx, missing)
 	if err != nil || len(missing) == 0 {
@@ -139,7 +139,7 @@ func (s storedBills) index(ctx context.Context, tx pgx.Tx, comparisons *matching
 type billKey uuid.UUID
 
 // buildBills reads the lines of the invoices, and returns their bills.
-func buildBills(ctx context.Context, q pgrows.Querier, byID map[string]*partners.Partner,
+func buildBills(ctx context.Context, q pgrows.Querier, recent *documents.Recent, byID map[string]*partners.Partner,
 	invoices []*documents.Stored,
 ) ([]*billing.Bill, error) {
 	var refs documents.Refs
@@ -161,7 +161,7 @@ func buildBills(ctx context.Context, q pgrows.Querier, byID map[string]*partners
 		}
 		builders[id].Add(l)
 	}
-	if err := refs.EachLine(ctx, q, addLine); err != nil {
+	if err := recent.EachLine(ctx, q, refs, addLine); err != nil {
 		return nil, err
 	}
 	bills := make([]*billing.Bill, len(invoices))

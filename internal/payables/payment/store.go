@@ -24,6 +24,7 @@ import (
 // Store reads payment statuses and records decisions. Reading needs only the pool.
 type Store struct {
 	Pool         *pgxpool.Pool
+	Recent       *documents.Recent // may be nil
 	Partners     func() []*partners.Partner
 	Organisation func(id string) *partners.OrganisationSpec
 	Now          func() time.Time
