@@ -24,7 +24,8 @@ type eventDocuments struct {
 }
 
 func (s *Server) eventDocuments() eventDocuments {
-	return eventDocuments{docread.Reader{Store: documents.Store{Pool: s.database.Pool}, Budget: s.gateway, Patient: true}, s.config.SpoolDir}
+	store := documents.Store{Pool: s.database.Pool, Recent: s.gateway.NewDocuments}
+	return eventDocuments{docread.Reader{Store: store, Budget: s.gateway, Patient: true}, s.config.SpoolDir}
 }
 
 // exportedEvent is the start of an exported file. The field "document" follows it.
