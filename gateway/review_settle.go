@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -22,6 +23,24 @@ const settledReason = "settled: its content, or a later version, has been posted
 // errNotSettled rolls back the examination of a drift that still needs a decision.
 var errNotSettled = errors.New("the drift is not settled")
 
+// errSampleSettled rolls back the examination of a sample, after which all messages must be examined.
+var errSampleSettled = errors.New("the sample of the drift is settled")
+
+// An examination parses the whole payload. After one of a large payload, the next therefore waits for a time that is
+// proportional to its size, and covers all corrections that have arrived meanwhile.
+const (
+	largeDrift      = 200 // messages
+	pausePerMessage = 4 * time.Millisecond
+	maxSettlePause  = time.Minute
+)
+
+func pauseAfter(messages int) time.Duration {
+	if messages <= largeDrift {
+		return 0
+	}
+	return min(time.Duration(messages)*pausePerMessage, maxSettlePause)
+}
+
 // SettleDrifts examines the next open drift whose documents have changed. Held messages whose content or later version has
 // been posted become duplicates, and a drift that has no others is closed without an application advice. Call it after
 // deliveries and decisions, until it reports no more work. A drift for which it fails is tried again a minute later.
@@ -31,8 +50,9 @@ func (g *Gateway) SettleDrifts(ctx context.Context) (more bool, err error) {
 	if due == nil {
 		return false, err
 	}
-	if err = g.settleAlert(ctx, due); err == nil {
-		err = due.Done(ctx, g.Pool)
+	parsed, err := g.settleAlert(ctx, due)
+	if err == nil {
+		err = due.Done(ctx, g.Pool, pauseAfter(parsed))
 		return err == nil, err
 	}
 	postponed := due.Postpone(ctx, g.Pool)
@@ -42,41 +62,61 @@ func (g *Gateway) SettleDrifts(ctx context.Context) (more bool, err error) {
 	return postponed == nil, fmt.Errorf("examine drift %s: %w", due.Alert, errors.Join(err, postponed))
 }
 
-// settleAlert examines the payloads that the alert lists.
-func (g *Gateway) settleAlert(ctx context.Context, due *recheck.Due) error {
+// settleAlert examines the payloads that the alert lists, and returns the number of their messages.
+func (g *Gateway) settleAlert(ctx context.Context, due *recheck.Due) (parsed int, err error) {
+	if due.IsEmpty() {
+		return 0, nil
+	}
 	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, due.Partner, due.Alert)
 	if errors.Is(err, dedup.ErrNoAlert) {
-		return nil
+		return 0, nil
 	}
 	if err != nil || !a.Undecided() || g.Partner(a.Partner) == nil {
-		return err
+		return 0, err
 	}
 	if a.Kind == dedup.KindTransport {
-		return g.lapseProposal(ctx, a)
+		return 0, g.lapseProposal(ctx, a)
 	}
 	for _, digest := range a.Digests {
-		// The dry run comes first because it leases no control numbers, and most drifts are not settled.
-		if err = g.settlePayload(ctx, a, digest, true); err == nil {
-			err = g.settlePayload(ctx, a, digest, false)
-		}
+		messages, err := g.settlePayload(ctx, a, due, digest)
 		if err != nil && !errors.Is(err, errNotSettled) && !errors.As(err, new(*Refusal)) {
-			return err
+			return 0, err
 		}
+		parsed += messages
 	}
 	if err := g.lapseProposal(ctx, a); err != nil || a.Kind != dedup.KindDocument {
-		return err
+		return parsed, err
 	}
-	return g.describeAgain(ctx, a.ID, false)
+	return parsed, g.describeAgain(ctx, a.ID, false)
 }
 
-func (g *Gateway) settlePayload(ctx context.Context, a *dedup.Alert, digest []byte, dryRun bool) error {
-	x := &decisionTask{d: Decision{Digest: digest, By: Person{Name: systemName}}, row: &DecisionRow{Kind: a.Kind}, alert: a, settling: true,
-		reprocessing: reprocessing{g: g, ref: dedup.Ref{Partner: a.Partner, ID: a.MessageID}, owner: g.Partner(a.Partner), dryRun: dryRun}}
-	return x.run(context.WithValue(ctx, unsentAcksKey{}, dryRun), settleTask{x})
+// settlePayload returns the number of messages in the payload. Dry runs come first, because they lease no control numbers,
+// and most drifts are not settled.
+func (g *Gateway) settlePayload(ctx context.Context, a *dedup.Alert, due *recheck.Due, digest []byte) (messages int, err error) {
+	examine := func(dryRun, sample bool) error {
+		x := &decisionTask{d: Decision{Digest: digest, By: Person{Name: systemName}}, row: &DecisionRow{Kind: a.Kind}, alert: a, settling: true,
+			reprocessing: reprocessing{g: g, ref: dedup.Ref{Partner: a.Partner, ID: a.MessageID}, owner: g.Partner(a.Partner), dryRun: dryRun}}
+		err := x.run(context.WithValue(ctx, unsentAcksKey{}, dryRun), settleTask{x, due, sample})
+		if x.in != nil {
+			messages = len(x.in.parts[0].results)
+		}
+		return err
+	}
+	if err = examine(true, true); errors.Is(err, errSampleSettled) {
+		err = examine(true, false)
+	}
+	if err == nil {
+		err = examine(false, false)
+	}
+	return messages, err
 }
 
 // settleTask absorbs what the partner has settled in one payload of an alert.
-type settleTask struct{ *decisionTask }
+type settleTask struct {
+	*decisionTask
+	due    *recheck.Due
+	sample bool // of a large drifted interchange, check only enough messages to show that it is not settled
+}
 
 func (x settleTask) prepare(ctx context.Context) error { return x.load(ctx, true) }
 
@@ -92,8 +132,7 @@ func (x settleTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
 	if x.row.Kind == dedup.KindInterchange {
 		err = x.absorbInterchange(ctx, tx)
 	} else if err = x.selectMessages(); err == nil {
-		err = x.absorbSettled(ctx, tx)
-		x.stillHeld = x.held
+		err = x.absorbAffected(ctx, tx)
 	}
 	switch {
 	case err != nil:
@@ -105,6 +144,28 @@ func (x settleTask) apply(ctx context.Context, tx *pgtx.Tx) (err error) {
 		x.recordSettlement(ctx, tx)
 	}
 	return nil
+}
+
+// absorbAffected checks, and therefore locks, only the held messages whose documents have changed.
+func (x settleTask) absorbAffected(ctx context.Context, tx *pgtx.Tx) error {
+	all := x.held
+	if !x.due.All {
+		x.held = without(all, without(all, x.due.Messages))
+	}
+	if len(x.held) == 0 {
+		return errNotSettled
+	}
+	err := x.absorbSettled(ctx, tx)
+	x.stillHeld = without(all, x.settled)
+	return err
+}
+
+// sampleOf returns largeDrift evenly spaced messages, including the last.
+func sampleOf(messages []int32) (sample []int32) {
+	for i := 1; i <= largeDrift; i++ {
+		sample = append(sample, messages[i*len(messages)/largeDrift-1])
+	}
+	return sample
 }
 
 // absorbInterchange accepts a drifted interchange as a duplicate, if replacing the original with it would change nothing.
@@ -119,11 +180,19 @@ func (x settleTask) absorbInterchange(ctx context.Context, tx *pgtx.Tx) error {
 	if err := x.supersedeDocuments(done); err != nil {
 		return err
 	}
-	if err := x.accept(x.addResult(&decisionRule, Drift), done); err != nil {
+	r := x.addResult(&decisionRule, Drift)
+	if err := x.accept(r, done); err != nil {
 		return err
+	}
+	sampled := x.sample && len(r.posts) > largeDrift
+	if sampled {
+		r.posts = sampleOf(r.posts)
 	}
 	if err := x.g.checkDocumentKeys(ctx, tx, x.pl); err != nil {
 		return err
+	}
+	if sampled && len(x.pl.ruling.Obstacles()) == 0 {
+		return errSampleSettled
 	}
 	if !x.pl.check.SettlesDrift() {
 		return errNotSettled

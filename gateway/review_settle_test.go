@@ -3,6 +3,7 @@ package gateway_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -361,5 +362,47 @@ func TestOnlyRelatedDriftsAreExamined(t *testing.T) {
 	r.accepted(4, edition{"B", 20, 5})
 	if n := r.count(`select count(*) from drift_recheck`); n != 0 {
 		t.Errorf("%d drifts are to be examined", n)
+	}
+}
+
+func TestCorrectionsOfALargeBatchAreExaminedTogether(t *testing.T) {
+	t.Parallel()
+	const size = 450
+	batch := func(from, to, quantity, function int) (editions []edition) {
+		for n := from; n < to; n++ {
+			editions = append(editions, edition{fmt.Sprint("RE-", 1000+n), quantity + n, function})
+		}
+		return editions
+	}
+	for name, reference := range map[string]int{"held documents": 2, "reused control reference": 1} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newTrade(t, documentKinds[0])
+			r.accepted(1, batch(0, size, 1, 0)...)
+			if _, err := r.deliver("acme", "", r.kind.batch(reference, 2, batch(0, size, 1000, 0)...)); err != nil {
+				t.Fatal(err)
+			}
+			alert := r.alert()
+			endPause := func() { r.exec(`update drift_recheck set due_at = now()`) }
+			r.staysOpen(alert)
+			endPause()
+			r.accepted(3, batch(0, 1, 1000, 5)...)
+			r.staysOpen(alert)
+
+			r.exec(`update drift_recheck set due_at = now() + interval '1 hour'`)
+			r.accepted(4, batch(2, size, 1000, 5)...)
+			if more, err := r.SettleDrifts(t.Context()); more || err != nil {
+				t.Errorf("the batch was examined during the pause: %v", err)
+			}
+			endPause()
+			r.staysOpen(alert) // for the second message, which is in no sample
+			r.accepted(5, batch(1, 2, 1000, 5)...)
+			endPause()
+			r.closesSilently(alert)
+			endPause()
+			if r.settleDrifts(); r.count(`select count(*) from drift_recheck`) != 0 {
+				t.Error("requests are left")
+			}
+		})
 	}
 }

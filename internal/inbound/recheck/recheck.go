@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -26,8 +27,8 @@ func (d *Documents) Add(partner string, id uuid.UUID, number, key string) {
 	d.keys = append(d.keys, key)
 }
 
-// Queue adds the undecided drifts that resend the interchange of one of the documents, hold a message with its number, or
-// hold one that was compared with it. It queues nothing if there are no documents.
+// Queue adds the undecided drifts that resend the interchange of one of the documents, and the held messages that have its
+// number or were compared with it. It queues nothing if there are no documents.
 func (d *Documents) Queue(b *pgx.Batch) {
 	if len(d.ids) == 0 {
 		return
@@ -38,20 +39,26 @@ func (d *Documents) Queue(b *pgx.Batch) {
 			select partner collate "C" as partner, id, number, key collate "C" as key
 			from unnest((select $1::text[]), (select $2::text[]), (select $3::text[]), (select $4::text[])) as p (partner, id, number, key)
 		), affected as (
-			select partner, key from posted
+			select partner, key, null::integer as message from posted
 			union
-			select p.partner, held.message_id from posted as p, lateral (
-				select d.message_id from document_decision d
+			select p.partner, held.message_id, held.message_index from posted as p, lateral (
+				select d.message_id, d.message_index from document_decision d
 				where d.partner_id = p.partner and d.number = p.number and d.action = 'hold' offset 0) as held
 			where p.number <> ''
 			union
-			select compared.partner_id, compared.message_id from posted as p, lateral (
-				select partner_id, message_id from drift_alert anywhere
+			select held.* from posted as p, lateral (
+				select partner_id, message_id, message_index from document_decision
+				where original_id = p.id::uuid and action || '' = 'hold' offset 0) as held
+			union
+			select compared.* from posted as p, lateral (
+				select partner_id, message_id, jsonb_path_query(detail, '$.suspicions[*] ? (@.earlier.document_id == $id).message_index',
+					jsonb_build_object('id', p.id))::integer
+				from drift_alert anywhere
 				where detail -> 'suspicions' is not null
 					and jsonb_path_query_array(detail, '$.suspicions[*].earlier.document_id') @> jsonb_build_array(p.id) offset 0) as compared
 		)
-		insert into drift_recheck (partner_id, alert_id)
-		select k.partner, undecided.alert_id from affected as k, lateral (
+		insert into drift_recheck (partner_id, alert_id, message_index)
+		select k.partner, undecided.alert_id, k.message from affected as k, lateral (
 			select a.alert_id from drift_alert a
 			where a.partner_id = k.partner and a.message_id = k.key
 				and a.state in ('open', 'in_review', 'awaiting_approval') offset 0) as undecided`,
@@ -83,18 +90,33 @@ func QueueAlert(b *pgx.Batch, partner string, alert uuid.UUID) {
 
 // Due is a drift to examine. Requests that are added after it was read stay in the list.
 type Due struct {
-	Partner  string
-	Alert    uuid.UUID
+	Partner string
+	Alert   uuid.UUID
+	// All is set if any of its messages may be affected. Otherwise Messages has the sorted indexes of those that are.
+	All      bool
+	Messages []int
+
 	requests []uuid.UUID
 }
+
+// noMessage is the message index of a row that only makes the other requests for its drift wait.
+const noMessage = -1
 
 // Next returns the drift that has been due the longest, or nil.
 func Next(ctx context.Context, pool *pgxpool.Pool) (*Due, error) {
 	var d Due
 	err := pool.QueryRow(ctx, `
-		select partner_id, alert_id,
-			array(select request_id from drift_recheck where partner_id = r.partner_id and alert_id = r.alert_id)
-		from drift_recheck as r where due_at <= now() order by due_at limit 1`).Scan(&d.Partner, &d.Alert, &d.requests)
+		select partner_id, alert_id, asked.* from (
+			select partner_id, alert_id from drift_recheck as r
+			where due_at <= now() and not exists (
+				select from drift_recheck
+				where partner_id = r.partner_id and alert_id = r.alert_id and due_at > now() and message_index = $1)
+			order by due_at limit 1) as r
+		cross join lateral (
+			select array_agg(request_id), bool_or(message_index is null),
+				array_agg(distinct message_index order by message_index) filter (where message_index >= 0)
+			from drift_recheck where partner_id = r.partner_id and alert_id = r.alert_id) as asked`,
+		noMessage).Scan(&d.Partner, &d.Alert, &d.requests, &d.All, &d.Messages)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
@@ -104,10 +126,16 @@ func Next(ctx context.Context, pool *pgxpool.Pool) (*Due, error) {
 	return &d, nil
 }
 
-// Done removes the drift from the list.
-func (d *Due) Done(ctx context.Context, pool *pgxpool.Pool) error {
-	_, err := pool.Exec(ctx, `delete from drift_recheck where partner_id = $1 and alert_id = $2 and request_id = any($3)`,
-		d.Partner, d.Alert, d.requests)
+// IsEmpty reports whether only a pause has ended, and nothing was requested meanwhile.
+func (d *Due) IsEmpty() bool { return !d.All && len(d.Messages) == 0 }
+
+// Done removes the requests from the list. Further ones wait for the pause, if any, and are then examined together.
+func (d *Due) Done(ctx context.Context, pool *pgxpool.Pool, pause time.Duration) error {
+	_, err := pool.Exec(ctx, `
+		with done as (delete from drift_recheck where partner_id = $1 and alert_id = $2 and request_id = any($3))
+		insert into drift_recheck (partner_id, alert_id, message_index, due_at)
+		select $1, $2, $4, now() + $5::interval where $5 > interval '0'`,
+		d.Partner, d.Alert, d.requests, noMessage, pause)
 	return err
 }
 
