@@ -34,7 +34,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: [test-long, test-race-all, test-sweep, test-previous, test-deployment, bench-growth, interop-as2 interop-as4 interop-edi, test-plain platforms big-invoices big-mail]
+        parts: [test-long, test-race-all, test-sweep, test-previous, test-clients, test-deployment, bench-growth, interop-as2 interop-as4 interop-edi, test-plain platforms big-invoices big-mail]
     env:
       DEBIAN_MIRROR: https://deb.debian.org/debian # for Odoo
       PARTS: ${{ matrix.parts }}
