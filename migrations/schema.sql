@@ -939,7 +939,8 @@ CREATE TABLE public.drift_recheck (
     partner_id text NOT NULL COLLATE pg_catalog."C",
     alert_id uuid NOT NULL,
     request_id uuid DEFAULT gen_random_uuid() NOT NULL,
-    due_at timestamp with time zone DEFAULT now() NOT NULL
+    due_at timestamp with time zone DEFAULT now() NOT NULL,
+    message_index integer
 );
 
 CREATE TABLE public.effect (
