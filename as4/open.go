@@ -35,6 +35,7 @@ type opened struct {
 	reader     *envelopeReader
 	content    *content
 	delivery   *gateway.Delivery
+	isTest     bool              // the header names the test service, so the message delivers no document
 	ping       *gateway.Rendered // the response to a test service message
 	expired    error             // set if wsu:Expires had passed on arrival, so that only a retry is accepted
 	closed     bool
@@ -130,6 +131,7 @@ func (o *opened) identify(ctx context.Context, client proxy.Client) (*wssec.Enve
 	}
 	u := head.user
 	o.from, o.to = u.From, u.To
+	o.isTest = u.IsTest()
 	o.key, o.formerKeys = transportKeys(u.To.ID, u.MessageInfo.MessageID)
 	if o.partner, err = o.h.sender(u.From, u.To); err != nil {
 		return nil, nil, err

@@ -93,7 +93,7 @@ func (o *opened) isJournalled(refused error) bool {
 	if ok {
 		_, ok = journalled[e.Code]
 	}
-	return ok && o.partner != nil
+	return ok && o.partner != nil && !o.isTest // a journalled refusal counts as a missing message
 }
 
 // quarantine journals a rejection under a known name, within the partner's daily cap, with the raw request if it is

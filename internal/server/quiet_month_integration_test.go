@@ -213,11 +213,16 @@ func (m *month) useUpBoltsRate() {
 func TestAQuietMonthOverHTTPLeavesNoRowAndSendsNoEmail(t *testing.T) {
 	m := newMonth(t, "as2")
 	const large = 84_000
+	duplicates := 0
 	challenged := func(a attempt, status int, firstHeader ...string) {
 		first := a
 		first.header = append(firstHeader, a.header...)
 		m.try(first, http.StatusUnauthorized)
 		m.try(a.withToken(), status)
+		if status == http.StatusOK { // a duplicate is journalled after its response, which must happen before the day passes
+			duplicates++
+			m.await(`select count(*) from delivery where verdict = 'duplicate'`, fmt.Sprint(duplicates))
+		}
 	}
 	broken := func(a attempt, lastBytes int) {
 		m.try(a.withToken().brokenBefore(lastBytes), http.StatusBadRequest)
@@ -237,6 +242,11 @@ func TestAQuietMonthOverHTTPLeavesNoRowAndSendsNoEmail(t *testing.T) {
 		},
 		"a challenge of a large duplicate": func() {
 			a := toBolt(m.boltInvoice(large))
+			m.try(a.withToken(), http.StatusCreated)
+			challenged(a, http.StatusOK)
+		},
+		"a challenge of a duplicate in chunks": func() {
+			a := toBolt(m.boltInvoice(large)).inChunks()
 			m.try(a.withToken(), http.StatusCreated)
 			challenged(a, http.StatusOK)
 		},
@@ -260,8 +270,11 @@ func TestAQuietMonthOverHTTPLeavesNoRowAndSendsNoEmail(t *testing.T) {
 			m.useUpBoltsRate()
 			a := toBolt(m.boltInvoice(large)).withToken()
 			m.try(a, http.StatusServiceUnavailable)
+			unread := m.boltInvoice(2 * large)
+			m.try(toBolt(unread, "Expect", "100-continue").withToken(), http.StatusServiceUnavailable)
 			m.configureBolt("")
 			m.try(a, http.StatusCreated)
+			m.try(toBolt(unread).withToken(), http.StatusCreated)
 		},
 	})
 
@@ -272,12 +285,21 @@ func TestAQuietMonthOverHTTPLeavesNoRowAndSendsNoEmail(t *testing.T) {
 	for range 2 {
 		m.try(toBolt(m.boltInvoice(0), "Expect", "100-continue"), http.StatusUnauthorized)
 	}
-	m.try(toBolt(m.boltInvoice(0)).withToken(), http.StatusCreated) // it may repeat one of them
+	m.try(toBolt(m.boltInvoice(0)).withToken(), http.StatusCreated) // it has their length, but repeats neither
 	missing := 0
 	for _, row := range m.pass("2 minutes") {
 		missing += row.Problem.Count
 	}
-	if m.want(`select count(*) from outbox where type = 'problem.opened'`, 2); missing != 3 {
-		t.Errorf("the rows count %d messages, want 3", missing)
+	if m.want(`select count(*) from outbox where type = 'problem.opened'`, 2); missing != 4 {
+		t.Errorf("the rows count %d messages, want 4", missing)
+	}
+}
+
+func TestADeliveryDoesNotEndARefusalOfWhichNothingWasRead(t *testing.T) {
+	m := newMonth(t, "as2")
+	m.try(toBolt(m.boltInvoice(0), "Expect", "100-continue").inChunks(), http.StatusUnauthorized)
+	m.try(toBolt(m.boltInvoice(0)).withToken(), http.StatusCreated)
+	if rows := m.pass("2 minutes"); len(rows) != 1 || rows[0].Problem.Count != 1 {
+		t.Errorf("the rows are %+v", rows)
 	}
 }

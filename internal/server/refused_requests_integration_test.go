@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/partners"
 )
@@ -74,4 +75,27 @@ func TestTheChecklistAndHealthAgreeWithTheQueueAfterARestart(t *testing.T) {
 	s.check(json.Unmarshal(s.call("GET", "/queue?partner=bolt&kind=failure", "", ""), &q))
 	s.post("/queue/dismiss", fmt.Sprintf(`{"item_ids": [%q]}`, q.Items[0].ID))
 	want(api.CheckWaiting, false, 0)
+}
+
+func TestARefusedAS4PingOpensNoRow(t *testing.T) {
+	m := newMonth(t, "as4")
+	sendUnsigned := func(service, action string) {
+		for _, to := range []string{"NORTH", "SOUTH"} { // it fails verification, or is misaddressed
+			envelope := fmt.Sprintf(`<s:Envelope xmlns:s="http://www.w3.org/2003/05/soap-envelope"><s:Header>
+<Messaging xmlns="http://docs.oasis-open.org/ebxml-msg/ebms/v3.0/ns/core/200704/" s:mustUnderstand="true"><UserMessage>
+<MessageInfo><Timestamp>2026-11-29T10:15:00Z</Timestamp><MessageId>%d@acme</MessageId></MessageInfo>
+<PartyInfo><From><PartyId>ACME</PartyId><Role>%s</Role></From><To><PartyId>%s</PartyId><Role>%s</Role></To></PartyInfo>
+<CollaborationInfo><Service>%s</Service><Action>%s</Action><ConversationId>1</ConversationId></CollaborationInfo>
+</UserMessage></Messaging></s:Header><s:Body/></s:Envelope>`, len(service), as4.InitiatorRole, to, as4.ResponderRole, service, action)
+			m.try(attempt{path: "/as4", body: envelope, header: []string{"Content-Type", "application/soap+xml"}}, http.StatusOK)
+		}
+	}
+	sendUnsigned(as4.TestService, as4.TestAction)
+	if rows := m.pass("2 minutes"); len(rows) > 0 {
+		t.Fatalf("a ping has left a row: %s", rows[0].Summary)
+	}
+	sendUnsigned("urn:example:edi", "Submit")
+	if rows := m.pass("2 minutes"); len(rows) != 2 {
+		t.Errorf("two other messages have left the rows %+v", rows)
+	}
 }

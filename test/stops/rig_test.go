@@ -187,7 +187,7 @@ func (r *rig) rows() (rows []api.QueueItem) {
 func (r *rig) summaries() string {
 	var list []string
 	for _, row := range r.rows() {
-		list = append(list, row.ID+" "+strings.TrimPrefix(row.Summary, "The connection works again, but a refused message is not known to have been resent. "))
+		list = append(list, row.ID+" "+row.Summary)
 	}
 	slices.Sort(list)
 	return strings.Join(list, "\n")

@@ -195,7 +195,7 @@ func (s *Search) addRefusals(id string, list []*journal.Delivery, stopping map[*
 	item.Reason = latest.Outcome
 	item.words = causeInWords(latest.Outcome)
 	item.list = api.WithQuery("/messages", "partner", item.Partner, "verdict", refused)
-	item.Stops = stopping[latest] && orZero(s.partners[latest.Partner]).Active
+	item.Stops = stopping[latest] && s.canDeliver(latest.Partner)
 	item.refusal = &status.OpenRefusal{Diagnosed: s.DiagnoseRefusal(latest), Failing: stopping[latest], Journalled: true,
 		TurnedAway: gateway.TurnedAway{Transport: latest.Transport, Reason: latest.Outcome, Count: int64(item.Count), Last: latest.Received}}
 	for _, d := range list[:min(len(list), maxFailures)] {

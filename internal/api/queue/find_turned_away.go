@@ -137,7 +137,7 @@ func (s *Search) describeTurnedAway(ctx context.Context, item *Item, r *refusals
 	item.Reason = r.Reason
 	cause := causeInWords(r.Reason)
 	singleMishap := r.InvitesRetry() && item.Count < stoppingRun
-	item.Stops = !recovered && !singleMishap && orZero(s.partners[r.Partner]).Active
+	item.Stops = !recovered && !singleMishap && s.canDeliver(r.Partner)
 	switch {
 	case r.Misaddressed:
 		if f, err = s.failureOfMisaddressed(ctx, away); err != nil {

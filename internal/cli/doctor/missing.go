@@ -20,18 +20,27 @@ import (
 )
 
 // workQueue returns a queue that can search the kinds about missing documents.
-func workQueue(pool *pgxpool.Pool) *queue.Queue {
+func workQueue(ctx context.Context, pool *pgxpool.Pool) (*queue.Queue, error) {
+	directory := &partners.Directory{Store: &partners.Store{Pool: pool}} // only a directory knows which connections a pause leaves open
+	if err := directory.Load(ctx); err != nil {
+		return nil, err
+	}
 	return queue.New(&backend.Services{
-		Accounts: &accounts.Store{Pool: pool}, Partners: &partners.Store{Pool: pool}, Journal: journal.Reader{Pool: pool},
+		Accounts: &accounts.Store{Pool: pool}, Partners: directory.Store, Directory: directory, Journal: journal.Reader{Pool: pool},
 		Inbox: dedup.Inbox{Pool: pool}, Documents: documents.Store{Pool: pool}, Acknowledgements: outbox.Acknowledgements{Pool: pool},
 		Sources: store.Store{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
-	})
+	}), nil
 }
 
 // missingDocuments fails for each row of the work queue that has counted missing documents for more than a week.
 func (d *doctor) missingDocuments(ctx context.Context, pool *pgxpool.Pool) {
 	const check = "missing documents"
-	rows, err := workQueue(pool).Overdue(ctx)
+	work, err := workQueue(ctx, pool)
+	if err != nil {
+		d.Fail(check, "try again", "%v", err)
+		return
+	}
+	rows, err := work.Overdue(ctx)
 	if err != nil {
 		d.Fail(check, "try again", "%v", err)
 	}

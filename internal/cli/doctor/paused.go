@@ -10,16 +10,21 @@ import (
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/partners"
 )
 
 // pausedPartners names the paused partners. It fails for those whose refused messages the work queue counts.
 func (d *doctor) pausedPartners(ctx context.Context, pool *pgxpool.Pool) {
 	const check = "paused partners"
-	store := d.partners(pool)
-	all, err := store.List(ctx)
+	work, err := workQueue(ctx, pool)
 	var open map[string][]status.OpenRefusal
 	if err == nil {
-		open, err = workQueue(pool).Refusals(ctx, accounts.Identity{}, "")
+		open, err = work.Refusals(ctx, accounts.Identity{}, "")
+	}
+	store := d.partners(pool)
+	var all []*partners.Partner
+	if err == nil {
+		all, err = store.List(ctx)
 	}
 	if err != nil {
 		d.Fail(check, "try again", "%v", err)

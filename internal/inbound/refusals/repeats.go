@@ -15,7 +15,7 @@ import (
 	"github.com/edigw/edigw/journal"
 )
 
-// StartBytes is the length of the start of a payload that tells it from others. It includes the envelope's control reference.
+// StartBytes is the length of the start that tells an EDI or XML payload from others. It includes the control reference or number.
 const StartBytes = 4 << 10
 
 // RetryWindow is how soon a client repeats a request by itself.
@@ -26,17 +26,35 @@ type Start struct {
 	Length      int64  // of the whole payload; -1 if it is not known
 	StartLength int    // of the part that was read
 	StartSHA256 []byte // of that part; nil for another transport
+
+	text bool // see isDocumentText; it is not stored
 }
 
 // StartOf describes a payload of a length, or of -1, that begins with some bytes.
 func StartOf(length int64, start []byte) Start {
 	sum := sha256.Sum256(start)
-	return Start{Length: length, StartLength: len(start), StartSHA256: sum[:]}
+	return Start{Length: length, StartLength: len(start), StartSHA256: sum[:], text: isDocumentText(start)}
+}
+
+// isDocumentText reports whether a payload begins as EDI or XML, which names its reference or number early. In contrast, PDFs
+// and archives from one template can differ only near their end.
+func isDocumentText(start []byte) bool {
+	start = bytes.TrimLeft(start, "\ufeff \t\r\n")
+	return slices.ContainsFunc([]string{"UNA", "UNB", "ISA", "STX=", "<"}, func(prefix string) bool {
+		return bytes.HasPrefix(start, []byte(prefix))
+	})
+}
+
+func (s Start) isWhole() bool { return s.Length > 0 && int64(s.StartLength) == s.Length }
+
+// isSubstantial reports whether enough was read to tell an EDI or XML payload from others.
+func (s Start) isSubstantial() bool {
+	return s.StartLength >= StartBytes || s.Length > 0 && 2*int64(s.StartLength) >= s.Length
 }
 
 // identifies reports whether a payload with the same length and start is the same.
 func (s Start) identifies() bool {
-	return s.Length > 0 && (s.StartLength >= StartBytes || 2*int64(s.StartLength) >= s.Length)
+	return s.isWhole() || s.text && s.Length > 0 && s.isSubstantial()
 }
 
 // The reasons for which a client repeats a request by itself. After a challenge, it adds its credentials (RFC 9110 §11.6.1).
@@ -52,14 +70,16 @@ func (r *Refusal) InvitesRetry() bool {
 
 // delivery is a later delivery that may repeat a refused request.
 type delivery struct {
-	ID       uuid.UUID
-	Received time.Time
-	Length   int64
-	Remote   string
-	Payload  *uuid.UUID // nil for a duplicate
+	ID          uuid.UUID
+	Received    time.Time
+	Length      int64
+	Remote      string
+	TransportID string
+	Payload     *uuid.UUID // for a duplicate, that of its original; nil if none is stored
 
 	start   []byte         // nil unless the payload is stored
 	digests map[int][]byte // of its first bytes, by their number
+	digest  []byte         // of the whole payload; nil unless needsDigest has asked for it
 }
 
 func (d *delivery) beginsLike(s Start) bool {
@@ -72,21 +92,40 @@ func (d *delivery) beginsLike(s Start) bool {
 	return bytes.Equal(d.digests[s.StartLength], s.StartSHA256)
 }
 
-// hasContentOf reports whether the payloads have the same length, and enough of the same bytes.
-func (d *delivery) hasContentOf(r *Stored) bool {
-	return r.identifies() && d.Length == r.Length && d.beginsLike(r.Start)
+// resembles reports whether the payloads have the same length and start.
+func (d *delivery) resembles(r *Stored) bool { return d.Length == r.Length && d.beginsLike(r.Start) }
+
+// needsDigest reports whether the digest of the whole payload decides if d has the content of r.
+func (d *delivery) needsDigest(r *Stored) bool {
+	return r.Digests != nil && !r.isWhole() && d.resembles(r)
 }
 
-// isRetryOf reports whether d is the client's own retry of a request of which too little is known for hasContentOf.
+// hasContentOf reports whether the payloads are known to be the same.
+func (d *delivery) hasContentOf(r *Stored) bool {
+	if d.needsDigest(r) {
+		return slices.ContainsFunc(r.Digests, func(digest []byte) bool { return bytes.Equal(digest, d.digest) })
+	}
+	start := r.Start
+	start.text = isDocumentText(d.start)
+	return start.identifies() && d.resembles(r)
+}
+
+// isRetryOf reports whether d can be the client's own retry of a request of which too little is known for hasContentOf. They
+// must have the same length, or the same start of a document, and must not differ in anything that is known.
 func (d *delivery) isRetryOf(r *Stored) bool {
 	prompt := d.Remote == r.Remote && d.Received.Sub(r.Last) < RetryWindow
-	switch challenged := slices.Contains(challenges, r.Reason); {
-	case !prompt, r.Digests != nil, r.Length >= 0 && r.Length != d.Length:
+	if !prompt || !r.InvitesRetry() || r.Digests != nil {
 		return false
-	case challenged:
-		return d.start == nil || d.beginsLike(r.Start)
 	}
-	return r.InvitesRetry() && r.StartLength >= StartBytes && d.beginsLike(r.Start)
+	sameLength, sameStart := r.Length == d.Length, d.beginsLike(r.Start)
+	switch {
+	case r.Length >= 0 && !sameLength, d.start != nil && !sameStart:
+		return false
+	case sameStart && r.isSubstantial():
+		return sameLength || isDocumentText(d.start)
+	}
+	// After a busy refusal, the delivery may be the one that was in progress.
+	return sameLength && d.TransportID == r.TransportID && r.Reason != "busy"
 }
 
 // One search compares up to maxPages pages of each partner's deliveries, and the next continues from there.
@@ -154,7 +193,8 @@ func (s Store) compare(ctx context.Context, partner string, open []*Stored, now 
 	return nil
 }
 
-// endRefusals ends the refusals that have the content of d. If there is none, d may be the retry of one, the latest.
+// endRefusals ends the refusals that have the content of d. If there is none, d may be the retry of one. If it fits
+// several, the sender has not repeated each at once, and nothing shows that d repeats any of them.
 func (d *delivery) endRefusals(open []*Stored) {
 	var retried []*Stored
 	explained := false
@@ -168,8 +208,8 @@ func (d *delivery) endRefusals(open []*Stored) {
 			retried = append(retried, r)
 		}
 	}
-	for i, r := range retried {
-		r.Arrived = !explained && i == len(retried)-1
+	for _, r := range retried {
+		r.Arrived = !explained && len(retried) == 1
 		r.advance(d.Received) // so that a later search does not pair d with another
 	}
 }
@@ -202,11 +242,17 @@ func (s Store) deliveriesAfter(ctx context.Context, partner string, after uuid.U
 		}
 	}
 	list, err := pgrows.All(ctx, s.Pool, pgx.RowToAddrOfStructByPos[delivery], `
-		select distinct on (delivery_id) delivery_id, received_at, bytes, coalesce(remote, ''), payload_id
-		from delivery
+		select distinct on (delivery_id) delivery_id, received_at, bytes, coalesce(remote, ''), coalesce(transport_id, ''),
+			coalesce(payload_id, (
+				select o.payload_id from (
+					select partner_id, payload_sha256, bytes, payload_id from delivery
+					where substr(payload_sha256, 1, 7) = substr(d.payload_sha256, 1, 7) offset 0) as o
+				where (o.partner_id, o.payload_sha256, o.bytes) = (d.partner_id, d.payload_sha256, d.bytes) and o.payload_id is not null
+				limit 1))
+		from delivery d
 		where partner_id = $1 and delivery_id > $2 and transport = 'http' and verdict <> 'refused' and status <> 503
 			and (bytes = any($3) or received_at < $4)
-		order by delivery_id, payload_id limit $5`, partner, after, lengths, anyLengthUntil, deliveriesPerPage)
+		order by delivery_id, d.payload_id limit $5`, partner, after, lengths, anyLengthUntil, deliveriesPerPage)
 	if err != nil {
 		return nil, err
 	}
@@ -222,11 +268,34 @@ func (s Store) deliveriesAfter(ctx context.Context, partner string, after uuid.U
 		return list, nil
 	}
 	starts, err := journal.Reader{Pool: s.Pool}.Spans(ctx, spans)
-	for i, start := range starts {
-		stored[i].start = start
-		stored[i].digests = map[int][]byte{}
+	if err != nil {
+		return nil, err
 	}
-	return list, err
+	for i, d := range stored {
+		d.start = starts[i]
+		d.digests = map[int][]byte{}
+		if slices.ContainsFunc(open, d.needsDigest) {
+			if d.digest, err = s.digestOf(ctx, partner, d); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return list, nil
+}
+
+// digestOf reads a stored payload in pieces, and returns its digest.
+func (s Store) digestOf(ctx context.Context, partner string, d *delivery) ([]byte, error) {
+	const pieceBytes = 4 << 20
+	sum := sha256.New()
+	for offset := int64(0); offset < d.Length; offset += pieceBytes {
+		span := journal.Span{Partner: partner, Payload: *d.Payload, Offset: offset, Length: min(pieceBytes, d.Length-offset)}
+		pieces, err := journal.Reader{Pool: s.Pool}.Spans(ctx, []journal.Span{span})
+		if err != nil {
+			return nil, err
+		}
+		sum.Write(pieces[0])
+	}
+	return sum.Sum(nil), nil
 }
 
 func (s Store) saveComparison(ctx context.Context, list []*Stored) error {

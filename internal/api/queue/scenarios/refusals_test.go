@@ -339,3 +339,18 @@ func TestADismissalCoversOnlyWhatItsDryRunShowed(t *testing.T) {
 		})
 	}
 }
+
+func TestAKnownDigestDecidesBetweenPayloadsWithTheSameLengthAndStart(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	batch := func(last int) string {
+		return invoice("acme", 1) + strings.Repeat("\n", 80_000) + invoice("acme", last)
+	}
+	text := []byte(batch(2))
+	r.Services.Receiving.Count(&gateway.Line{Transport: "http", Partner: "acme", Err: &gateway.NoRoom{}, Request: refusals.Request{
+		HasContent: true, Digests: refusals.Digests(text), Start: refusals.StartOf(int64(len(text)), text[:refusals.StartBytes])}}, time.Now())
+	r.receive("1", batch(3))
+	r.wantRows("refusal", "medium 1")
+	r.receive("2", batch(2))
+	r.wantRows("refusal")
+}
