@@ -109,6 +109,9 @@ func changesTour(t *testing.T) {
 		b.follow(`.side a[href="/queue"]`)
 		row := slices.IndexFunc(rows(b), func(text string) bool { return strings.Contains(text, flood.row) })
 		b.follow(fmt.Sprintf("#queue tbody tr:nth-child(%d) a", row+1))
+		if flood.row == "Bank account" && b == admin {
+			b.keepsWhole("DE89370400440532013000", 1280)
+		}
 		for _, click := range flood.clicks {
 			if click == confirmation {
 				b.click(click)
