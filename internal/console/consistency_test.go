@@ -19,8 +19,9 @@ func TestEveryPageShowsTheSameRisk(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	drifts := map[string]string{
-		"critical": r.changedAccount("BANK"), "high": r.changedTotal("MORE", "130.00"), "medium": r.changedTotal("LESS", "110.00"),
-		"low": r.drift("", billed("E", "E", "119.00"), strings.Replace(billed("E", "E", "119.00"), ":0914", ":1000", 1)),
+		"critical": r.changedAccount("BANK"), "high": r.changedTotal("MORE", "130.00"),
+		"medium": r.changedTotal("LESS", "110.00", "MOA+77", "MOA+9"), // another field, and so another row
+		"low":    r.drift("", billed("E", "E", "119.00"), strings.Replace(billed("E", "E", "119.00"), ":0914", ":1000", 1)),
 	}
 	risks := func(path string) string { return captured(`data-risk="(\w+)"`, r.open(path).Body) }
 	if queue := risks("/queue?kind=drift"); queue != "critical high medium low" {

@@ -39,8 +39,11 @@ func TestOverviewBeginsWithTheFiveWorstRowsAndIsNotGreenWhileTrafficIsBlocked(t 
 	r.postJSON("operator", "/queue/assign", map[string]any{"item_ids": []string{"none"}, "person": ""}, nil) // it renews the counts
 	r.before(r.open("/"), `id="blocked"`, say("cause.title.constant_transport_id"), "Bolt", "SMALL", say("overview.prevented"))
 
-	for n := range 5 { // these outrank the blocked partner
-		r.drift("", edited(n), edited(n, "::9'NAD+BY", fmt.Sprintf("::9++Payee %d'NAD+BY", n)))
+	// Five changed payees outrank the blocked partner. Changes of the same fields would share a row.
+	for n, further := range [][]string{
+		nil, {"137:20261127", "137:20261128"}, {"1018:EN", "1186:EN"}, {"QTY+47:10", "QTY+47:11"}, {"AAA:10.00", "AAA:11.00"},
+	} {
+		r.drift("", edited(n), edited(n, append(further, "::9'NAD+BY", fmt.Sprintf("::9++Payee %d'NAD+BY", n))...))
 	}
 	r.postJSON("operator", "/queue/assign", map[string]any{"item_ids": []string{"none"}, "person": ""}, nil)
 	page := r.open("/")
