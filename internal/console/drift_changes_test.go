@@ -82,6 +82,31 @@ func TestOnePriceRiseIsOneRowWhateverTheTotals(t *testing.T) {
 	r.wantCount("document where revision = 2", 20)
 }
 
+func TestALostDiscountIsNotHiddenByAPriceRise(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	discounted := strings.NewReplacer("LIN+1", "PAT+22'PCD+12:2'LIN+1", "UNT+14", "UNT+16")
+	for pieces := 1; pieces <= 5; pieces++ {
+		later := discounted
+		if pieces <= 2 {
+			later = strings.NewReplacer("LIN+1", "PAT+22'LIN+1", "UNT+14", "UNT+15")
+		}
+		r.drift("", discounted.Replace(priced(fmt.Sprint("A", pieces), pieces, 25)), later.Replace(priced(fmt.Sprint("B", pieces), pieces, 26)))
+	}
+	_, rows := r.queued(accounts.Viewer, "?causes=grouped&kind=drift")
+	if len(rows) != 2 {
+		t.Fatalf("want two rows: %+v", rows)
+	}
+	for _, row := range rows {
+		page := r.open(row.Page)
+		r.shows(page, "MOA&#43;203")
+		lost := row.Problem.Count == 2
+		if strings.Contains(row.Summary, "removed") != lost || strings.Contains(page.Body, "PCD&#43;12 ·") != lost {
+			t.Errorf("%d invoices: %s\n%s", row.Problem.Count, row.Summary, page.Body)
+		}
+	}
+}
+
 func TestARowNamesTheInvoiceWithAnotherAccountFirst(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)

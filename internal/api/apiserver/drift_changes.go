@@ -158,7 +158,7 @@ func owedFor(d *documents.Document) documents.Money {
 	return documents.Money{Currency: d.Currency, Amount: d.Owed()}
 }
 
-// renderChanges words a table for the caller. Of the totals that follow from other changes, it shows only the invoice total.
+// renderChanges words a table for the caller.
 func (c *call) renderChanges(t *changeTable) *api.ChangeTable {
 	out := &api.ChangeTable{Withheld: !c.who.SeesPayloads() || !c.who.SeesAmounts()}
 	sum := func(sums []documents.Money, document int) []documents.Money {
@@ -170,12 +170,7 @@ func (c *call) renderChanges(t *changeTable) *api.ChangeTable {
 		return sums
 	}
 	isZero := func(m documents.Money) bool { return m.Amount.Sign() == 0 }
-	hasTotal := false
 	for _, g := range t.Groups() {
-		if isTotal := g.Field.Facet == compare.Total || g.Field.Facet == compare.Due; g.Follows && (hasTotal || !isTotal) {
-			continue
-		}
-		hasTotal = g.Follows
 		out.Uncompared = out.Uncompared || g.Field.Facet == difference.Unlisted
 		group := api.ChangeGroup{Label: queue.NameField(g.Field), Segment: g.Field.Segment, Documents: g.Documents,
 			Exception: !g.Follows && difference.IsException(g.Documents, len(t.documents))}

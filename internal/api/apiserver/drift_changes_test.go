@@ -34,8 +34,21 @@ func TestAFurtherChangeOfAnyFieldIsNamedFirst(t *testing.T) { walkFurtherChanges
 // TestEqualChangesOfAnyComparedFieldAreOneRow checks that floodClasses has every field.
 func walkFurtherChanges(t *testing.T, n int) {
 	t.Parallel()
+	type walk struct {
+		class floodClass
+		edits []string // the shared change
+		named string
+	}
+	var walks []walk
 	for _, class := range floodClasses {
-		t.Run(class.plural, func(t *testing.T) {
+		walks = append(walks, walk{class, []string{"TOD+6++DDP", "TOD+6++EXW"}, "TOD+6 changed"})
+		if strings.Contains(class.body, "PRI+") { // amounts follow from a price, and must hide no other change
+			walks = append(walks, walk{class, []string{"AAA:10.00", "AAA:11.00", "203:100.00", "203:110.00"}, "line 1: price changed"})
+		}
+	}
+	for _, w := range walks {
+		class := w.class
+		t.Run(class.plural+" "+w.named, func(t *testing.T) {
 			t.Parallel()
 			r := webtest.New(t)
 			server := New(r.Services)
@@ -50,9 +63,9 @@ func walkFurtherChanges(t *testing.T, n int) {
 				r.Receive("acme", "", class.file(first, first, n, func(int) []string { return nil }))
 				r.Receive("acme", "", class.file(reference, first, n, func(i int) []string {
 					if i == n-2 {
-						return []string{"TOD+6++DDP", "TOD+6++EXW", change.from, change.to}
+						return append([]string{change.from, change.to}, w.edits...)
 					}
-					return []string{"TOD+6++DDP", "TOD+6++EXW"}
+					return w.edits
 				}))
 				var q api.Queue
 				r.Get(accounts.Viewer, "/queue?causes=grouped&partner=acme", &q)
@@ -63,7 +76,7 @@ func walkFurtherChanges(t *testing.T, n int) {
 				number := fmt.Sprint(first + n - 2)
 				exception, shared, _ := strings.Cut(rows[0].Summary, "; ")
 				if !strings.HasPrefix(exception, change.named+" in N-") || !strings.HasSuffix(exception, number) ||
-					shared != fmt.Sprintf("TOD+6 changed in %d %s", n, class.plural) {
+					shared != fmt.Sprintf("%s in %d %s", w.named, n, class.plural) {
 					t.Errorf("%s: the row says %q", label, rows[0].Summary)
 				}
 

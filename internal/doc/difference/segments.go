@@ -56,10 +56,32 @@ func (f Field) changesTotals() bool {
 		compare.Package}, f.Facet)
 }
 
+// derivedSegments hold line amounts, tax amounts and sums. Any other amount, such as a cash discount, is a term of its own.
+var derivedSegments = []string{
+	"MOA+203", "MOA+66", "MOA+38", "MOA+128", "AMT*1", // of a line
+	"MOA+124", "MOA+150", "MOA+161", "MOA+369", "MOA+176", "MOA+2", "MOA+125", // tax and its basis
+	"MOA+79", "MOA+131", "MOA+259", "MOA+260", "MOA+389", "MOA+139", "MOA+129", "AMT*TT", "TDS", // sums
+}
+
+// derivedElements are the endings of the XML elements that correspond to derivedSegments.
+var derivedElements = []string{
+	"LineExtensionAmount", "TaxAmount", "TaxableAmount", "TaxExclusiveAmount", "TaxInclusiveAmount", // UBL
+	"TotalAmount", "CalculatedAmount", "BasisAmount", // CII
+	"PrezzoTotale", "ImponibileImporto", "Imposta", // FatturaPA
+}
+
 // isTotal reports whether the field is calculated from others.
 func (f Field) isTotal() bool {
-	isPrepaid := f.Segment == "MOA+113" || strings.HasSuffix(f.Segment, "PrepaidAmount")
-	return !isPrepaid && slices.Contains([]compare.Facet{compare.Total, compare.Due, compare.Amount, compare.Count}, f.Facet)
+	endsWith := func(ending string) bool { return strings.HasSuffix(f.Segment, ending) }
+	switch f.Facet {
+	case compare.Total, compare.Count:
+		return true
+	case compare.Due:
+		return !endsWith("ImportoRitenuta") && !endsWith("EsigibilitaIVA") // these say who pays the tax
+	case compare.Amount:
+		return slices.Contains(derivedSegments, f.Segment) || slices.ContainsFunc(derivedElements, endsWith)
+	}
+	return false
 }
 
 // OfSegments returns the difference of a comparison. It is known if the same fields differ in every differing message,
@@ -222,7 +244,7 @@ func urgency(f Field) int {
 		return 0
 	case f.Facet == compare.Total || f.Facet == compare.Due:
 		return 1
-	case f.Facet == compare.Amount || f.Facet == compare.Count: // they follow from other changes
+	case f.isTotal(): // they follow from other changes
 		return 3
 	}
 	return 2
@@ -264,6 +286,9 @@ func fieldOf(m *compare.MessageResult, c *compare.Change, s *compare.Segment) Fi
 		if first := s.Values[0]; first.Element == 1 && first.Component == 1 && qualifier.MatchString(first.Text) {
 			f.Segment += separatorOf(m.Type) + first.Text
 		}
+	}
+	if isCashDiscount := c.Tag == "TDS" && c.Element == 4; isCashDiscount { // the other elements are sums
+		f.Segment = "TDS04"
 	}
 	f.Segment = compare.Clean(fmt.Sprintf("%.200s", f.Segment))
 	f.Number = m.BeforeNumber != "" && c.Before == m.BeforeNumber && c.After == m.Number

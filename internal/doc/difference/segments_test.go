@@ -140,3 +140,30 @@ func TestAChangeBeyondTheLimitOfAComparisonIsNamedFirst(t *testing.T) {
 		t.Errorf("%d changes are left out, and the shares are %+v", r.Counts.ChangesLeftOut, shares)
 	}
 }
+
+func TestOnlyLineAmountsTaxesAndSumsFollowFromAPrice(t *testing.T) {
+	const priced = "BGM+380+RE-@+9'PAT+22'PCD+12:2'MOA+12:2.38'LIN+1++A:SA'MOA+203:100'PRI+AAA:10'UNS+S'MOA+79:100'MOA+113:5'" +
+		"TAX+7+VAT'MOA+124:19'MOA+125:100'"
+	keyOf := func(from, to string) string {
+		after := strings.NewReplacer(from, to, "AAA:10", "AAA:11").Replace(priced)
+		return OfSegments(between(t, []string{priced}, []string{after})).Key()
+	}
+	price := keyOf("AAA:10", "AAA:11")
+	for _, c := range []struct {
+		from, to string
+		follows  bool
+	}{
+		{":100", ":110", true}, {"124:19", "124:20.9", true},
+		{"PCD+12:2'", "", false}, {"PCD+12:2", "PCD+12:1", false}, {"MOA+12:2.38'", "", false}, {"113:5", "113:6", false},
+	} {
+		if follows := keyOf(c.from, c.to) == price; follows != c.follows {
+			t.Errorf("%s to %q: follows from the price is %t", c.from, c.to, follows)
+		}
+	}
+	for segment, want := range map[string]bool{"AMT*1": true, "TDS": true, "TDS04": false, "AMT*D8": false, "CAD*M": false,
+		"TaxTotal/TaxAmount": true, "PaymentTerms/SettlementDiscountAmount": false, "TotalPrepaidAmount": false} {
+		if got := (Field{Facet: compare.Amount, Segment: segment}).isTotal(); got != want {
+			t.Errorf("%s: follows from the price is %t", segment, got)
+		}
+	}
+}
