@@ -289,7 +289,8 @@ CREATE FUNCTION public.search_amount(amount text) RETURNS text
 CREATE FUNCTION public.search_form(number text) RETURNS text
     LANGUAGE sql IMMUTABLE PARALLEL SAFE
     RETURN upper((translate("left"(number, 2000), ' 	
-!"#$%&''()*+-/:;<=>?@[\]^_`{|}~'::text, ''::text) COLLATE "default"));
+
+!"#$%&''()*+-/:;<=>?@[\]^_`{|}~'::text, ''::text) COLLATE "default"));
 
 CREATE FUNCTION public.search_terms(partner text, searched text) RETURNS text[]
     LANGUAGE sql IMMUTABLE PARALLEL SAFE
@@ -1498,7 +1499,8 @@ CREATE TABLE public.outbound_entry (
     created_at timestamp with time zone DEFAULT clock_timestamp() NOT NULL,
     entry jsonb NOT NULL,
     evidence bytea,
-    pending boolean DEFAULT false NOT NULL
+    pending boolean DEFAULT false NOT NULL,
+    response_pending boolean DEFAULT false NOT NULL
 );
 
 CREATE TABLE public.outbound_exhibit (
@@ -3242,6 +3244,8 @@ CREATE INDEX outbound_document_other_number ON public.outbound_document USING bt
 CREATE INDEX outbound_document_terms ON public.outbound_document USING gin (public.search_terms(partner_id, public.search_text((header ->> 'number'::text), (header #>> '{totals,payable}'::text[]), (header #>> '{totals,tax_inclusive}'::text[]), COALESCE((header #>> '{totals,tax_exclusive}'::text[]), (header #>> '{totals,lines}'::text[])))));
 
 CREATE INDEX outbound_entry_pending ON public.outbound_entry USING btree (created_at) WHERE pending;
+
+CREATE INDEX outbound_entry_response_pending ON public.outbound_entry USING btree (created_at) WHERE response_pending;
 
 CREATE INDEX outbound_forgotten_key ON public.outbound_forgotten USING btree (partner_id, idempotency_key);
 

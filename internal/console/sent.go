@@ -161,7 +161,7 @@ func (m sentView) Sentence() string {
 	key := string(m.Status)
 	switch {
 	case len(m.RejectedOrders) > 0:
-		return sayCount("sent.sentence.order_rejected", len(m.RejectedOrders), m.Partner, strings.Join(m.RejectedOrders, ", "))
+		return sayCount("sent.sentence."+m.Rejected()+"_rejected", len(m.RejectedOrders), m.Partner, strings.Join(m.RejectedOrders, ", "))
 	case m.Status == outbound.Queued && m.Attempts > 0:
 		key = "retrying"
 	case m.Status == outbound.Unknown && m.Sending:

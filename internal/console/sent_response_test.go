@@ -41,6 +41,9 @@ func (r *orderRig) receive(text string) {
 	if item := r.Receive("dune", "", text).Items[0].JSON; !strings.Contains(string(item), `"posted"`) {
 		r.T.Fatalf("the response was not posted: %s", item)
 	}
+	if r.One(`select count(*)::text from outbound_entry where pending and not entry ? 'acknowledgement'`) != "0" {
+		r.T.Error("release 0.9 would take the response for an acknowledgement, and fail")
+	}
 	if err := r.Services.Submissions.Store.Update(r.T.Context()); err != nil {
 		r.T.Fatal(err)
 	}
@@ -73,6 +76,15 @@ func (r *orderRig) expect(status string, row bool) {
 	r.nothingFailed()
 }
 
+const ublNamespaces = ` xmlns:a="urn:oasis:names:specification:ubl:schema:xsd:CommonAggregateComponents-2"
+	xmlns:b="urn:oasis:names:specification:ubl:schema:xsd:CommonBasicComponents-2"`
+
+const ublRejection = `<OrderResponse xmlns="urn:oasis:names:specification:ubl:schema:xsd:OrderResponse-2"` + ublNamespaces + `>
+	<b:ID>R-1</b:ID><b:IssueDate>2026-12-01</b:IssueDate><b:OrderResponseCode>RE</b:OrderResponseCode>
+	<a:OrderReference><b:ID>PO-2</b:ID></a:OrderReference>
+	<a:SellerSupplierParty><a:Party><a:PartyName><b:Name>Dune</b:Name></a:PartyName></a:Party></a:SellerSupplierParty>
+	<a:BuyerCustomerParty><a:Party><a:PartyName><b:Name>South</b:Name></a:PartyName></a:Party></a:BuyerCustomerParty></OrderResponse>`
+
 const optedIn = "documents: {opt_in: [order_response]}"
 
 func TestRejectedOrderIsShownInEverySyntax(t *testing.T) {
@@ -81,18 +93,11 @@ func TestRejectedOrderIsShownInEverySyntax(t *testing.T) {
 	x855 := fmt.Sprintf("ISA*00*          *00*          *ZZ*DUNE           *ZZ*SOUTH          *%s*U*00401*000000001*0*P*>~"+
 		"GS*PR*DUNE*SOUTH*%s*1*X*004010~ST*855*0001~BAK*00*RJ*PO-2*20261127~SE*3*0001~GE*1*1~IEA*1*000000001~",
 		now.Format("060102*1504"), now.Format("20060102*1504"))
-	const ubl = `<OrderResponse xmlns="urn:oasis:names:specification:ubl:schema:xsd:OrderResponse-2"
-		xmlns:a="urn:oasis:names:specification:ubl:schema:xsd:CommonAggregateComponents-2"
-		xmlns:b="urn:oasis:names:specification:ubl:schema:xsd:CommonBasicComponents-2">
-		<b:ID>R-1</b:ID><b:IssueDate>2026-12-01</b:IssueDate><b:OrderResponseCode>RE</b:OrderResponseCode>
-		<a:OrderReference><b:ID>PO-2</b:ID></a:OrderReference>
-		<a:SellerSupplierParty><a:Party><a:PartyName><b:Name>Dune</b:Name></a:PartyName></a:Party></a:SellerSupplierParty>
-		<a:BuyerCustomerParty><a:Party><a:PartyName><b:Name>South</b:Name></a:PartyName></a:Party></a:BuyerCustomerParty></OrderResponse>`
 	ordrsp := new(orderRig).ordrsp(1, "27", "")
 	for name, c := range map[string]struct{ settings, text string }{
 		"ORDRSP":             {optedIn, ordrsp},
 		"855":                {optedIn, x855},
-		"UBL":                {optedIn, ubl},
+		"UBL":                {optedIn, ublRejection},
 		"ORDRSP as segments": {"types: [ORDRSP]", ordrsp},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -128,4 +133,40 @@ func TestSentOrderFollowsItsLatestResponse(t *testing.T) {
 	r.browse(r.session, http.MethodGet, r.page, nil)
 	r.receive(r.ordrsp(8, "27", ""))
 	r.expect("rejected", false)
+}
+
+func TestARejectionAfterAnOrderChangeDoesNotInviteASecondOrder(t *testing.T) {
+	t.Parallel()
+	naming := func(change string) string {
+		return strings.Replace(ublRejection, "</a:OrderReference>",
+			"</a:OrderReference><a:OrderChangeDocumentReference><b:ID>"+change+"</b:ID></a:OrderChangeDocumentReference>", 1)
+	}
+	ordrsp := new(orderRig).ordrsp(2, "27", "")
+	for name, c := range map[string]struct{ changed, response, rejected string }{
+		"ORDRSP":                      {"PO-2", ordrsp, "order_or_change"},
+		"a change to another order":   {"PO-1", ordrsp, "order"},
+		"UBL names the change":        {"PO-2", naming("CH-1"), "change"},
+		"UBL names an unknown change": {"PO-1", naming("CH-1"), "order_or_change"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newOrderRig(t, optedIn)
+			change := r.Submit("change", "UNH+1+ORDCHG:D:96A:UN'BGM+230+CH-1+9'DTM+137:20261128:102'RFF+ON:"+c.changed+
+				"'LIN+1+3+9520000001018:EN'QTY+21:5'UNS+S'UNT+8+1'")
+			r.Dispatch("")
+			if c.rejected == "change" {
+				r.page = at("sent", change.ID)
+			}
+			r.receive(c.response)
+			r.expect("rejected", true)
+			for path, want := range map[string]string{
+				r.page:   sayCount("sent.sentence."+c.rejected+"_rejected", 1, "dune", "PO-2"),
+				"/queue": strings.TrimSuffix(say("queue.send."+c.rejected+"_rejected"), "."),
+			} {
+				if body := r.browse(r.session, http.MethodGet, path, nil).Body; !strings.Contains(body, want) {
+					t.Errorf("%s lacks %q:\n%s", path, want, body)
+				}
+			}
+		})
+	}
 }

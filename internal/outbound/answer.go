@@ -174,10 +174,12 @@ func QueueAnswer(b *pgx.Batch, partner string, message uuid.UUID, a Answer, dige
 	queuePending(b, partner, message, uuid.UUID(sum[:16]), Entry{Kind: EntryAcknowledgement, Answer: &a})
 }
 
+// queuePending queues an entry for applyAnswers. An order response has a flag of its own, because release 0.9 takes
+// every pending entry for an acknowledgement.
 func queuePending(b *pgx.Batch, partner string, message, id uuid.UUID, e Entry) {
 	b.Queue(`
-		insert into outbound_entry (partner_id, outbound_id, entry_id, entry, pending) values ($1, $2, $3, $4, true)
-		on conflict do nothing`, partner, message, id, e)
+		insert into outbound_entry (partner_id, outbound_id, entry_id, entry, pending, response_pending) values ($1, $2, $3, $4, $5, $6)
+		on conflict do nothing`, partner, message, id, e, e.Response == nil, e.Response != nil)
 }
 
 // applyAnswers adds the pending answers of a message to its evidence. It also checks a status that an earlier release
@@ -188,7 +190,8 @@ func (s *Store) applyAnswers(ctx context.Context, tx querier, m *Message, b *pgx
 		Applies bool
 	}
 	list, err := pgrows.All(ctx, tx, pgx.RowToStructByPos[taken], `
-		update outbound_entry set pending = false where partner_id = $1 and outbound_id = $2 and pending
+		update outbound_entry set pending = false, response_pending = false
+		where partner_id = $1 and outbound_id = $2 and (pending or response_pending)
 		returning entry_id, entry ? 'acknowledgement' and not entry->'acknowledgement' ? 'test_mismatch'`, m.Partner, m.ID)
 	if err != nil {
 		return err

@@ -132,6 +132,7 @@ type numbered struct {
 	Created    time.Time
 	Sent       time.Time // the present time, if no transfer is known
 	Recipient  edi.Party
+	Order      string // the number of the order that it refers to
 }
 
 // describes reports whether the type and date in n, as far as a states them, are those of d. An 824 or APERAK may give the
@@ -158,7 +159,8 @@ func withNumber(ctx context.Context, q querier, partner string, forms []string) 
 			d.outbound_id, d.seq, array_remove(array[d.number_form, d.other_form], null), d.header->>'class',
 			coalesce(d.header->>'number', ''), d.acceptance, (m.description->'test')::bool, m.status = 'queued', m.description->'groups',
 			m.progress->'task' ? 'warned', coalesce(d.header->>'type_code', ''), replace(coalesce(d.header->>'issue_date', ''), '-', ''),
-			m.created_at, coalesce((m.progress->>'sent_at')::timestamptz, now()), m.description->'recipient'
+			m.created_at, coalesce((m.progress->>'sent_at')::timestamptz, now()), m.description->'recipient',
+			coalesce(d.header->>'order_reference', '')
 		from outbound_document d cross join lateral (
 			select status, description, progress, created_at from outbound_message
 			where partner_id = $1 and outbound_id = d.outbound_id limit 1) as m

@@ -91,7 +91,7 @@ func (s *Store) History(ctx context.Context, m *Message) ([]Entry, error) {
 	}, `
 		select * from (
 			select entry, entry_id, created_at, evidence is not null from outbound_entry
-			where partner_id = $1 and outbound_id = $2 and not pending order by created_at desc limit $3) as e
+			where partner_id = $1 and outbound_id = $2 and not (pending or response_pending) order by created_at desc limit $3) as e
 		order by created_at`, m.Partner, m.ID, maxHistory)
 	if err != nil {
 		return nil, fmt.Errorf("read the history of outbound message %s: %w", m.ID, err)

@@ -171,7 +171,8 @@ type task struct {
 	Untracked int       `json:"untracked,omitempty"` // see formerCopies
 	Warned    int       `json:"warned,omitempty"`    // the matching forgotten submissions that an operator has been shown
 
-	ClosedRejections []string `json:"closed_rejections,omitempty"` // the RejectedOrders that an operator has handled
+	ClosedRejections  []string `json:"closed_rejections,omitempty"`  // the RejectedOrders that an operator has handled
+	RejectionConcerns []string `json:"rejection_concerns,omitempty"` // the OrderResponse.Concerns of each of the RejectedOrders
 
 	// Results of assess. An earlier release that changes the message keeps only the first two.
 	MayHaveArrived bool   `json:"may_have_arrived,omitempty"`

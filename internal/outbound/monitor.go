@@ -54,6 +54,8 @@ func (s *Store) Update(ctx context.Context) error {
 		list, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[ref], `
 			(select partner_id, outbound_id from outbound_entry where pending order by created_at limit $1)
 			union all
+			(select partner_id, outbound_id from outbound_entry where response_pending order by created_at limit $1)
+			union all
 			(select partner_id, outbound_id from outbound_message where due_at <= $2 order by due_at limit $1)`, batch, s.now())
 		if err != nil {
 			return fmt.Errorf("look up due outbound messages: %w", err)

@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
 // OrderResponse is a supplier's decision on an order that was sent. It is about the goods, so unlike an Answer it does not
@@ -28,10 +29,18 @@ type OrderResponse struct {
 	IssueDate string `json:"issue_date,omitempty"`
 	Partner   string `json:"partner"`    // that sent it
 	MessageID string `json:"message_id"` // key of the received interchange that contained it
+	// Concerns is set unless the response can only be about the order itself.
+	Concerns string `json:"concerns,omitempty"`
 
-	class string // of the answered document
-	test  bool
+	change string // the number of the order change that it names, if any
+	test   bool
 }
+
+// The values of OrderResponse.Concerns.
+const (
+	concernsChange = "change"          // it names an order change, and is recorded with that
+	concernsEither = "order_or_change" // it rejects an order that has been changed, and names no change that was sent
+)
 
 // responseWithdrawn is the status of a response that cancels an earlier one.
 const responseWithdrawn = "withdrawn"
@@ -45,10 +54,10 @@ func OrderResponseOf(d *documents.Document) *OrderResponse {
 	if d == nil || d.Class != msgtype.OrderResponse || d.Detail.Order == nil || d.OrderReference == "" {
 		return nil
 	}
-	r := &OrderResponse{Status: decisionIn(d), Order: cleanText(d.OrderReference), IssueDate: d.IssueDate, class: msgtype.Order, test: d.Test}
+	r := &OrderResponse{Status: decisionIn(d), Order: cleanText(d.OrderReference), IssueDate: d.IssueDate, test: d.Test}
 	r.Type, _, _ = strings.Cut(cleanText(d.MessageType), " ") // its version follows
-	if slices.ContainsFunc(d.Detail.References, func(x documents.Reference) bool { return x.Role == "order_change" }) {
-		r.class = msgtype.OrderChange
+	if i := slices.IndexFunc(d.Detail.References, func(x documents.Reference) bool { return x.Role == "order_change" }); i >= 0 {
+		r.change = cleanText(d.Detail.References[i].Number)
 	}
 	return r
 }
@@ -80,14 +89,17 @@ func decisionIn(d *documents.Document) string {
 	}
 }
 
-// MatchOrders returns, for each response, the partner's outbound message that has its order, or the zero ID. It sets
-// Document in those that match. If the order was sent several times, the response is about the latest that has left.
-// For mayAnswer, see MatchAddressed.
+// MatchOrders returns, for each response, the partner's outbound message that has the order change that it names or else
+// its order, or the zero ID. It sets Document and Concerns in those that match. If the document was sent several times,
+// the response is about the latest that has left. For mayAnswer, see MatchAddressed.
 func MatchOrders(ctx context.Context, pool *pgxpool.Pool, partner string, responses []*OrderResponse, mayAnswer func(recipient edi.Party) bool,
 ) ([]uuid.UUID, error) {
 	var forms []string
 	for _, r := range responses {
 		forms = append(forms, documents.NumberForms(r.Order)...)
+		if r.change != "" {
+			forms = append(forms, documents.NumberForms(r.change)...)
+		}
 	}
 	byForm, err := withNumber(ctx, pool, partner, forms)
 	if err != nil {
@@ -95,21 +107,63 @@ func MatchOrders(ctx context.Context, pool *pgxpool.Pool, partner string, respon
 	}
 	matches := make([]uuid.UUID, len(responses))
 	for i, r := range responses {
-		var list []*numbered
-		for _, form := range documents.NumberForms(r.Order) {
-			list = append(list, byForm[form]...)
+		sent := func(class, number string) (list []*numbered) {
+			for _, form := range documents.NumberForms(number) {
+				list = append(list, byForm[form]...)
+			}
+			list = slices.DeleteFunc(list, func(d *numbered) bool {
+				ofOtherOrder := class == msgtype.OrderChange && !sameNumber(d.Order, r.Order)
+				return d.Class != class || ofOtherOrder || d.Test != r.test || d.Void || !mayAnswer(d.Recipient)
+			})
+			list = prefer(list, func(d *numbered) bool { return strings.EqualFold(d.Number, number) })
+			return prefer(list, func(d *numbered) bool { return !d.Queued })
 		}
-		list = slices.DeleteFunc(list, func(d *numbered) bool {
-			return d.Class != r.class || d.Test != r.test || d.Void || !mayAnswer(d.Recipient)
-		})
-		list = prefer(list, func(d *numbered) bool { return strings.EqualFold(d.Number, r.Order) })
-		if list = prefer(list, func(d *numbered) bool { return !d.Queued }); len(list) > 0 {
-			order := slices.MaxFunc(list, func(a, b *numbered) int { return a.Created.Compare(b.Created) })
-			matches[i] = order.Message
-			r.Document, r.Order = order.Index, order.Number
+		byAge := func(a, b *numbered) int { return a.Created.Compare(b.Created) }
+		if changes := sent(msgtype.OrderChange, r.change); r.change != "" && len(changes) > 0 {
+			change := slices.MaxFunc(changes, byAge)
+			matches[i] = change.Message
+			r.Document, r.Concerns = change.Index, concernsChange
+			continue
+		}
+		orders := sent(msgtype.Order, r.Order)
+		if len(orders) == 0 {
+			continue
+		}
+		order := slices.MaxFunc(orders, byAge)
+		matches[i] = order.Message
+		r.Document, r.Order = order.Index, order.Number
+		changed := r.change != ""
+		if !changed && r.Status == documents.StatusRejected {
+			if changed, err = changeWasSent(ctx, pool, partner, slices.MinFunc(orders, byAge)); err != nil {
+				return nil, err
+			}
+		}
+		if changed {
+			r.Concerns = concernsEither
 		}
 	}
 	return matches, nil
+}
+
+// changeWasSent reports whether a change to the order has left. Changes are indexed by their own numbers, so it reads the
+// partner's documents since the order.
+func changeWasSent(ctx context.Context, q querier, partner string, order *numbered) (bool, error) {
+	changed, err := pgrows.All(ctx, q, pgx.RowTo[string], `
+		select distinct coalesce(d.header->>'order_reference', '')
+		from outbound_document d join outbound_message m using (partner_id, outbound_id)
+		where d.partner_id = $1 and d.outbound_id >= $2 and d.header->>'class' = $3 and (m.description->'test')::bool = $4
+			and m.status <> 'queued' and m.progress->>'transport_status' not in ('held', 'cancelled', 'failed', 'rejected')`,
+		partner, order.Message, msgtype.OrderChange, order.Test)
+	if err != nil {
+		return false, fmt.Errorf("look up the changes to order %s: %w", order.Number, err)
+	}
+	return slices.ContainsFunc(changed, func(number string) bool { return sameNumber(number, order.Number) }), nil
+}
+
+// sameNumber reports whether two document numbers have a form in common.
+func sameNumber(a, b string) bool {
+	forms := documents.NumberForms(a)
+	return slices.ContainsFunc(documents.NumberForms(b), func(form string) bool { return slices.Contains(forms, form) })
 }
 
 // QueueOrderResponse is QueueAnswer for an order response. index is the position of its message in the interchange.
@@ -141,6 +195,7 @@ func LatestResponses(history []Entry) map[int]*OrderResponse {
 func (m *Message) adoptResponses(history []Entry) {
 	latest := LatestResponses(history)
 	m.Response, m.RejectedOrders = "", nil
+	m.task.RejectionConcerns = nil
 	for _, index := range slices.Sorted(maps.Keys(latest)) {
 		r := latest[index]
 		if m.Response == "" || slices.Index(responseStatuses, r.Status) < slices.Index(responseStatuses, m.Response) {
@@ -148,6 +203,7 @@ func (m *Message) adoptResponses(history []Entry) {
 		}
 		if r.Status == documents.StatusRejected {
 			m.RejectedOrders = append(m.RejectedOrders, r.Order)
+			m.task.RejectionConcerns = append(m.task.RejectionConcerns, r.Concerns)
 		}
 	}
 	m.task.ClosedRejections = slices.DeleteFunc(m.task.ClosedRejections, func(order string) bool { return !slices.Contains(m.RejectedOrders, order) })
@@ -156,4 +212,16 @@ func (m *Message) adoptResponses(history []Entry) {
 // OpenRejections returns the numbers of the rejected orders that no operator has closed.
 func (m *Message) OpenRejections() []string {
 	return slices.DeleteFunc(slices.Clone(m.RejectedOrders), func(order string) bool { return slices.Contains(m.task.ClosedRejections, order) })
+}
+
+// Rejected says what the supplier has rejected: "order", "change" or, if that is uncertain or differs between the
+// RejectedOrders, "order_or_change".
+func (m *Message) Rejected() string {
+	switch kinds := slices.Compact(slices.Clone(m.task.RejectionConcerns)); len(kinds) {
+	case 0:
+		return "order"
+	case 1:
+		return cmp.Or(kinds[0], "order")
+	}
+	return concernsEither
 }

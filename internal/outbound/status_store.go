@@ -17,7 +17,8 @@ import (
 // reassess derives the progress of m, which is locked, from its stored history and from the entries that b adds.
 func (s *Store) reassess(ctx context.Context, tx querier, m *Message, b *pgx.Batch, added ...Entry) error {
 	history, err := pgrows.All(ctx, tx, pgx.RowTo[Entry], `
-		select entry from outbound_entry where partner_id = $1 and outbound_id = $2 and not pending order by created_at`, m.Partner, m.ID)
+		select entry from outbound_entry
+		where partner_id = $1 and outbound_id = $2 and not (pending or response_pending) order by created_at`, m.Partner, m.ID)
 	if err != nil {
 		return fmt.Errorf("read the history of outbound message %s: %w", m.ID, err)
 	}

@@ -34,6 +34,10 @@ func findSends(ctx context.Context, s *Search) (err error) {
 		}
 		item.Summary = cmp.Or(locale.Optional("queue.send."+item.Cause), locale.Say("queue.send.other"))
 		item.Reason = item.Cause
+		if item.Cause == "order_rejected" {
+			item.Reason = m.Rejected() + "_rejected"
+			item.Summary = locale.Say("queue.send." + item.Reason)
+		}
 		item.words = item.Summary
 		items = append(items, item)
 	}

@@ -44,6 +44,10 @@ sent.sentence.unknown_acceptance: This message arrived, but the responses from {
 sent.sentence.unknown_retrying: This message may have arrived, and the gateway will check or repeat it under the same identifiers.
 sent.sentence.failed: This message has not reached {0}, and the gateway has stopped trying.
 sent.sentence.cancelled: This message was cancelled before it reached {0}.
+sent.sentence.change_rejected.one: "{1} has rejected the change to order {2}. Ask the supplier what it will deliver, and then close this message."
+sent.sentence.change_rejected.other: "{1} has rejected the changes to orders {2}. Ask the supplier what it will deliver, and then close this message."
+sent.sentence.order_or_change_rejected.one: "{1} has rejected order {2} or a change to it. Ask the supplier what it will deliver before you order again, and then close this message."
+sent.sentence.order_or_change_rejected.other: "{1} has rejected orders {2} or changes to them. Ask the supplier what it will deliver before you order again, and then close this message."
 sent.sentence.order_rejected.one: "{1} has rejected order {2}. Order the goods elsewhere or agree on a new order, and then close this message."
 sent.sentence.order_rejected.other: "{1} has rejected orders {2}. Order the goods elsewhere or agree on new orders, and then close this message."
 
@@ -52,6 +56,8 @@ sent.response.changed: Order accepted with changes
 sent.response.rejected: Order rejected
 sent.response.received: Order received
 sent.response.withdrawn: Order response withdrawn
+queue.send.change_rejected: The supplier has rejected the change to the order.
+queue.send.order_or_change_rejected: The supplier has rejected the order or a change to it.
 queue.send.order_rejected: The supplier has rejected the order.
 
 sent.title: "{0} {1} to {2}"
@@ -142,6 +148,7 @@ sent.all.reissue: Reissue all matching messages
 sent.all.close: Close all matching messages
 sent.all.scope: This applies to every message that matches the filter, including those on later pages.
 sent.all.done: "Messages changed: {0}. Skipped because of their status: {1}."
+sent.all.none: "Nothing was changed, because the action applies to no message that matches the filter now. Skipped because of their status: {0}."
 sent.all.more: Only the oldest {0} messages were handled. Repeat the action, or use the command line.
 
 sent.queue.badge: Paused
