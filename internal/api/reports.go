@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // PreventedReport counts the transport retries, duplicate invoices and refused changes of a period.
@@ -70,10 +71,7 @@ type PreventedInvoice struct {
 
 // SignedAmount returns Amount, negated for a duplicate credit note.
 func (i PreventedInvoice) SignedAmount() documents.Number {
-	if i.CreditNote && i.Category == "duplicate" && i.Amount.Valid() {
-		return documents.NumberOf(i.Amount.Decimal().Neg())
-	}
-	return i.Amount
+	return model.Signed(i.CreditNote && i.Category == "duplicate", i.Amount)
 }
 
 // Activity holds the volumes of a period by hour or by day.

@@ -96,11 +96,11 @@ func TestTheExportOfDocumentsHasTheRowsOfTheList(t *testing.T) {
 	r.Receive("acme", "", edited("E", "RE-3", "BGM+380", "BGM+381", "119.00", "19.00"))
 	r.Receive("acme", "", edited("F", "RE-4", "0914+F'", "0914+F++++++1'", "119.00", "1.00"))
 	for filter, want := range map[string][]string{
-		"":                    {"RE-1 129.00", "RE-2 219.00", "RE-3 -19.00", "RE-4 1.00"},
-		"number_prefix=re-":   {"RE-1 129.00", "RE-2 219.00", "RE-3 -19.00", "RE-4 1.00"},
-		"issue_to=2026-11-27": {"RE-1 119.00", "RE-2 219.00", "RE-3 -19.00", "RE-4 1.00"},
+		"":                    {"RE-1 129.00", "RE-2 ", "RE-3 -19.00", "RE-4 "},
+		"number_prefix=re-":   {"RE-1 129.00", "RE-2 ", "RE-3 -19.00", "RE-4 "},
+		"issue_to=2026-11-27": {"RE-1 ", "RE-2 ", "RE-3 -19.00", "RE-4 "},
 		"live=true":           {"RE-1 129.00", "RE-3 -19.00"},
-		"versions=true":       {"RE-1 119.00", "RE-1 129.00", "RE-2 219.00", "RE-2 ", "RE-3 -19.00", "RE-4 1.00"},
+		"versions=true":       {"RE-1 ", "RE-1 129.00", "RE-2 ", "RE-2 ", "RE-3 -19.00", "RE-4 "},
 	} {
 		r.wantRows("/documents?"+filter, len(want))
 		export := html.UnescapeString(captured(`href="([^"]+)">`+say("documents.format.csv")+`<`, r.open("/documents?"+filter).Body))

@@ -32,7 +32,7 @@ func TestDocumentPagesAndDownloads(t *testing.T) {
 		}
 		return a
 	}
-	shows("/documents?class=invoice&number_prefix=RE&order_reference=PO-1", http.StatusOK) // the list of invoices lacks these filters
+	shows("/documents?class=invoice&number_prefix=RE&order_reference=PO-1", http.StatusOK, `href="`+document, "136.00 EUR") // the list of invoices lacks these filters
 	if to := shows("/documents?partner=acme&class=invoice", http.StatusSeeOther).Header.Get("Location"); to != "/invoices?partner=acme" {
 		t.Errorf("the former list of invoices leads to %q", to)
 	}

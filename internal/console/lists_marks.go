@@ -13,12 +13,9 @@ import (
 // isCredit reports whether a type code is that of a credit note.
 func isCredit(typeCode string) bool { return msgtype.EffectOf(typeCode) == msgtype.Credit }
 
-// signed returns a document's total as a list shows it. That of a credit note is negative, whichever sign its sender used.
+// signed returns a document's total as a list shows it.
 func signed(typeCode string, total documents.Number) documents.Number {
-	if isCredit(typeCode) && total.Sign() > 0 {
-		return model.Neg(total)
-	}
-	return total
+	return model.Signed(isCredit(typeCode), total)
 }
 
 // testKey matches the key of an interchange that has the test indicator.

@@ -153,8 +153,7 @@ var (
 	}
 )
 
-// The signed columns can be added up: they are negative for a credit, and empty for a cancellation message, which repeats the
-// amounts of another document.
+// The signed columns can be added up: they are negative for a credit, and empty unless the document is live and no test.
 var (
 	signedColumn = number("signed_amount", func(d *documents.Stored) documents.Number {
 		return signedLike(d, d.Totals.Due())
@@ -166,11 +165,11 @@ var (
 
 // signedLike returns an amount of d with the sign of its booking.
 func signedLike(d *documents.Stored, amount documents.Number) documents.Number {
-	switch statesCreditAsPositive := model.EffectOfType(&d.Document) == msgtype.Credit && d.Totals.Due().Sign() > 0; {
-	case d.Document.Revision() == documents.RevisionCancel:
+	if d.PublishedState() != documents.StateLive || d.Test || !amount.Valid() {
 		return documents.Number{}
-	case statesCreditAsPositive && amount.Valid():
-		return documents.NumberOf(amount.Decimal().Neg())
+	}
+	if total := d.Totals.Due(); model.Signed(msgtype.EffectOf(d.TypeCode) == msgtype.Credit, total).Sign() != total.Sign() {
+		return model.Neg(amount)
 	}
 	return amount
 }

@@ -3,6 +3,7 @@
 package demo_test
 
 import (
+	"cmp"
 	"encoding/csv"
 	"encoding/json"
 	"io"
@@ -24,6 +25,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/site"
@@ -398,7 +400,17 @@ func (c *crawler) numbersAndAmounts(exported, listed []row) (got, want []string)
 	}
 	for _, r := range exported {
 		if r["line"] == "" || r["line"] == "1" {
-			got = append(got, r["number"]+" "+amountIn(r[column]).String())
+			amount := amountIn(r[column])
+			if isBooked := r["live"] != "false" && r["test"] != "true"; column == "signed_amount" && !isBooked {
+				if r[column] != "" {
+					c.t.Errorf("%s is not live, but adds %s to the sum", r["number"], r[column])
+				}
+				amount = amountIn(cmp.Or(r["payable"], r["tax_inclusive"], r["tax_exclusive"])) // the list still shows it
+				if msgtype.EffectOf(r["type_code"]) == msgtype.Credit {
+					amount = amount.Abs().Neg()
+				}
+			}
+			got = append(got, r["number"]+" "+amount.String())
 		}
 	}
 	for _, r := range listed {

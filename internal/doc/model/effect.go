@@ -108,17 +108,22 @@ type Money struct {
 // Owed returns what the buyer owes for an invoice: the amount due, or else the total with tax. It is negative for a
 // credit note, and absent if the document states neither or requests no payment.
 func (d *Document) Owed() Number {
-	owed, effect := d.Totals.Payable, msgtype.EffectOf(d.TypeCode)
+	owed := d.Totals.Payable
 	if !owed.Valid() {
 		owed = d.Totals.TaxInclusive
 	}
-	switch {
-	case !msgtype.ClassOf(d.Class).Payable || d.Effect() == string(msgtype.NotPayable):
+	if !msgtype.ClassOf(d.Class).Payable || d.Effect() == string(msgtype.NotPayable) {
 		return Number{}
-	case effect == msgtype.Credit && owed.Sign() > 0:
-		return Neg(owed)
 	}
-	return owed
+	return Signed(msgtype.EffectOf(d.TypeCode) == msgtype.Credit, owed)
+}
+
+// Signed returns a total as it is booked. That of a credit note is negative, whichever sign its sender used.
+func Signed(creditNote bool, total Number) Number {
+	if creditNote && total.Sign() > 0 {
+		return Neg(total)
+	}
+	return total
 }
 
 // Due returns the amount due or, if the document does not state it, its most complete total.

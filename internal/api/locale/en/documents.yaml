@@ -42,7 +42,8 @@ documents.warnings.other: "{0} warnings"
 documents.notes.one: "{0} note"
 documents.notes.other: "{0} notes"
 
-documents.export: Export, without test documents
+documents.export: Export this list
+documents.export_ubl: UBL, without tests
 documents.download: Download
 documents.print: Print
 documents.format.evidence: Evidence
