@@ -7,6 +7,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/locale"
 )
 
 func TestRejectionThatNobodySendsSaysToContactThePartner(t *testing.T) {
@@ -83,4 +86,45 @@ func TestHeldBatchIsShownBriefly(t *testing.T) {
 	if strings.Count(one, "rule for ") != 1 || strings.Count(one, "Held: ") != 1 || !strings.Contains(one, "Held: invoice RG-60") {
 		t.Errorf("want the reasons for RG-60 alone:\n%s", one)
 	}
+}
+
+func TestDriftDecideNeedsAConfirmationOfANewAccount(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t)
+	const account = "GB82WEST12345698765432"
+	for _, iban := range []string{"DE89370400440532013000", account} {
+		text := strings.NewReplacer("UNT+17", "UNT+18", "::9'NAD+BY", "::9'FII+RB+"+iban+"'NAD+BY").Replace(read(t, "testdata/invoice.edi"))
+		edigw(t, text, []string{"EDIGW_DATA_DIR=" + o.dir}, "ingest", "-", "--partner", "acme")
+	}
+	alert := o.drift("open")
+	replace := []string{"drift", "decide", alert, "--decision", "replace", "--reason", "corrected"}
+	o.expect("anna", exitOK, account, "drift", "show", alert)
+	o.expect("anna", exitFailed, "confirm", replace...)
+	o.expect("anna", exitOK, "awaiting_approval", append(replace, "--confirmation", "Called the seller")...)
+	o.expect("bert", exitOK, "Called the seller", "drift", "show", alert)
+}
+
+func TestALateDecisionOnARowSaysWhoDecidedWhat(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t)
+	for _, n := range []string{"1", "2"} {
+		o.send("accepted", "R"+n, "RG-"+n, "119.01")
+		o.send("drift", "R"+n, "RG-"+n, "129.01")
+	}
+	resolve := func(kind string) func(...string) []string {
+		var q api.Queue
+		o.must(&q, "queue", "--kind", kind, "-o", "json")
+		return func(flags ...string) []string {
+			return append([]string{"queue", "resolve", q.Items[0].ProblemID, "--decision"}, flags...)
+		}
+	}
+	replace := locale.Word("drift.decision", "replace")
+	drifts := resolve("drift")
+	o.expect("anna", exitOK, "", drifts("replace", "--reason", "corrected")...)
+	o.expect("bert", exitFailed, "awaits approval: "+replace+", by anna", drifts("keep_original", "--reason", "sent_by_mistake")...)
+	proposals := resolve("approval")
+	o.expect("bert", exitOK, "", proposals("approve")...)
+	decided := "already been decided: " + replace + ", by anna. " + locale.Say("drift.approved_by", "bert")
+	o.expect("anna", exitFailed, decided, drifts("keep_original", "--reason", "sent_by_mistake")...)
+	o.expect("bert", exitFailed, decided, proposals("decline")...)
 }

@@ -182,9 +182,7 @@ func (v *visit) resolveProblem() (err error) {
 	if p.Result, err = resolveStep(v, p.Asked); err != nil {
 		return err
 	}
-	if p.Result.Add(earlier); p.Result.Examined == 0 && p.Asked.Decision != "" {
-		return v.refuseEndedRow()
-	}
+	p.Result.Add(earlier)
 	if p.Result.Next == "" {
 		trail, _ := parseTrail(p.Trail) // without one, the whole queue
 		return v.done(trail.List(), strings.Join(p.Result.Effects(), " "))
@@ -192,17 +190,4 @@ func (v *visit) resolveProblem() (err error) {
 	p.Total, _ = strconv.Atoi(v.field("total")) // it only scales the progress bar
 	p.Total = max(p.Total, p.Result.Examined)
 	return v.show("queue_problem", p)
-}
-
-// refuseEndedRow reports that a decision found none of its row's drifts, and names the decision on the first of them.
-func (v *visit) refuseEndedRow() error {
-	a, err := v.driftSubject(v.field("first"))
-	if err != nil || a.Decided == nil || a.Undecided() {
-		return objection(http.StatusConflict, "queue.already_ended")
-	}
-	refusal := objection(http.StatusConflict, "queue.already_decided", wordOf("drift.decision", a.Decided.Decision), a.Decided.By)
-	if a.Decided.ApprovedBy != "" {
-		refusal.Detail += " " + say("drift.approved_by", a.Decided.ApprovedBy) + "."
-	}
-	return refusal
 }

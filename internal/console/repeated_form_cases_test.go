@@ -211,7 +211,7 @@ var formCases = map[string][]formCase{
 		r.overdueSend("OUT-1", "50.00")
 		return form(r.item().Page, "act", "close", "note", "confirmed by telephone")
 	}}},
-	"/sent": {{audit: "outbound.resend", late: sameState, fill: func(r *formRig) filledForm {
+	"/sent": {{audit: "outbound.resend", fill: func(r *formRig) filledForm {
 		return form("/sent?status=rejected", "act", "resend", "note", "key replaced", "until", r.rejectedSends(1))
 	}}},
 	"/sent/queues/{partner}": {{audit: "outbound.queue_resumed", late: sameState, fill: func(r *formRig) filledForm {

@@ -46,6 +46,9 @@ func (v *visit) actOnFiltered() error {
 		return err
 	}
 	notice := say("sent.all.done", result.Applied, len(result.Skipped))
+	if result.Applied == 0 {
+		notice = caution + say("sent.all.none", len(result.Skipped))
+	}
 	if result.Next != "" {
 		notice += caution + say("sent.all.more", api.MaxLimit)
 	}

@@ -83,7 +83,8 @@ var queueRoutes = []Route{{
 	summary: "Apply the action of a row to all its items",
 	description: "A request covers the next 100 items, oldest first. Repeat it with the cursor and until that it returns. " +
 		"Each item takes its own transaction, and needs the same role and approval as on its own. For the action resolve, " +
-		"make a dry run, and send the setting that it returns with the first request.",
+		"make a dry run, and send the setting that it returns with the first request. A decision on a row that has ended " +
+		"gets status 409, which says who has decided what.",
 	request:  jsonBody[api.NewQueueResolution](`{"problem_id": "9f2c51e07ab34d6c81e5", "dry_run": true}`),
 	response: ok[api.QueueResolution]("The result for the items that this request examined"),
 }, {

@@ -48,6 +48,10 @@ func (c *call) resolveProblem() error {
 		return err
 	}
 	out := api.QueueResolution{DryRun: asked.DryRun, Until: asked.Until}
+	isNew := func(item queue.Item) bool { return !asked.Until.IsZero() && memberSince(item).After(asked.Until) }
+	if asked.Decision != "" && asked.Cursor == "" && !slices.ContainsFunc(items, func(item queue.Item) bool { return !isNew(item) }) {
+		return c.refuseEndedRow(asked.Problem)
+	}
 	if len(items) == 0 {
 		return c.reply(http.StatusOK, out)
 	}
@@ -103,6 +107,27 @@ func (c *call) resolveProblem() error {
 		c.settle()
 	}
 	return c.reply(http.StatusOK, out)
+}
+
+// refuseEndedRow reports that a decision has found none of its row's drifts, and says who has decided what.
+func (c *call) refuseEndedRow(problem string) error {
+	a, err := c.api.queue.FormerMember(c.ctx(), problem)
+	if err != nil {
+		return err
+	}
+	refusal := &api.Problem{Status: http.StatusConflict, Type: "not-decided"}
+	switch {
+	case a == nil:
+		refusal.Detail = locale.Say("queue.already_ended")
+	case a.Undecided() && a.Proposed != nil:
+		refusal.Detail = locale.Say("queue.already_proposed", locale.Word("drift.decision", a.Proposed.Decision), a.Proposed.By)
+	default:
+		refusal.Detail = locale.Say("queue.already_decided", locale.Word("drift.decision", a.Decided.Decision), a.Decided.By)
+		if a.Decided.ApprovedBy != "" {
+			refusal.Detail += " " + locale.Say("drift.approved_by", a.Decided.ApprovedBy) + "."
+		}
+	}
+	return refusal
 }
 
 func (c *call) checkResolution(asked api.NewQueueResolution, item queue.Item) error {

@@ -16,25 +16,30 @@ func findDrifts(ctx context.Context, s *Search) (err error) {
 	for a := range Records(&err, func(last *dedup.Alert) ([]*dedup.Alert, error) {
 		return s.Alerts.List(ctx, dedup.AlertFilter{State: dedup.Undecided, Partner: s.scope.Partner, Before: last.ID, Limit: PageSize})
 	}) {
-		item := ItemOf(a)
-		item.Test = item.Test || stagekey.Is(a.MessageID)
-		item.Last = a.Updated
-		if cause := CauseOf(a); cause != "" {
-			item.Reason = cause
-			item.Count = a.DigestsSeen()
-			item.action = api.ActionResolve
-		} else if summary := item.Summary; item.Payloads > 1 {
-			item.Count = item.Payloads
-			item.summarise = func(int) string { return summary }
-		} else {
-			s.groupByDifference(rows, &item, a)
-		}
-		if item.Proposed == nil {
-			item.Summary = withDeclined(item.Summary, a.History().Declined)
-		}
-		s.Add(item)
+		s.Add(s.driftItem(rows, a))
 	}
 	return err
+}
+
+// driftItem returns the item of an undecided alert, and adds it to its row.
+func (s *Search) driftItem(rows differenceRows, a *dedup.Alert) Item {
+	item := ItemOf(a)
+	item.Test = item.Test || stagekey.Is(a.MessageID)
+	item.Last = a.Updated
+	if cause := CauseOf(a); cause != "" {
+		item.Reason = cause
+		item.Count = a.DigestsSeen()
+		item.action = api.ActionResolve
+	} else if summary := item.Summary; item.Payloads > 1 {
+		item.Count = item.Payloads
+		item.summarise = func(int) string { return summary }
+	} else {
+		s.groupByDifference(rows, &item, a)
+	}
+	if item.Proposed == nil {
+		item.Summary = withDeclined(item.Summary, a.History().Declined)
+	}
+	return item
 }
 
 // soleNumber returns the document number of a changed interchange, if it has exactly one. The headline names those of several.

@@ -297,7 +297,8 @@ queue.next: Next item
 queue.back: Back to the queue
 queue.place: "{0} of {1}"
 queue.already_decided: "Nothing was changed, because this row has already been decided: {0}, by {1}."
-queue.already_ended: Nothing was changed, because the items of this row have been dealt with or have changed since you opened the page.
+queue.already_proposed: "Nothing was changed, because a decision on this row already awaits approval: {0}, by {1}."
+queue.already_ended: Nothing was changed, because the queue does not have this row. Its items may have been dealt with, or may have changed.
 queue.left: This item has left the queue.
 queue.no_next: No other item needs you.
 queue.truncated: The queue is too long to list in full. More items appear as you deal with these.
