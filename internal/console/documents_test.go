@@ -17,7 +17,8 @@ import (
 func TestDocumentPagesAndDownloads(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	original := strings.NewReplacer("MOA+203:100.00'", "", "MOA+79:100.00'", "", "LIN+1", "ALC+C++++FC'MOA+23:40.00'ALC+A++++DI'MOA+204:5.00'LIN+1", "UNT+14", "UNT+16").
+	original := strings.NewReplacer("MOA+203:100.00'", "", "MOA+79:100.00'", "", "LIN+1", "ALC+C++++FC'MOA+23:40.00'ALC+A++++DI'MOA+204:5.00'LIN+1", "UNT+14", "UNT+17",
+		"NAD+SU", "RFF+ON:PO-1'NAD+SU").
 		Replace(webtest.Invoice{Reference: "1", Number: "RE/1", Total: "136.00"}.Text())
 	r.Receive("acme", "", original)
 	r.Receive("acme", "", strings.Replace(original, "136.00", "137.00", 1))

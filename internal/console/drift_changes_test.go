@@ -99,7 +99,7 @@ func TestALostDiscountIsNotHiddenByAPriceRise(t *testing.T) {
 	}
 	for _, row := range rows {
 		page := r.open(row.Page)
-		r.shows(page, "MOA&#43;203")
+		r.shows(page, "MOA+203")
 		lost := row.Problem.Count == 2
 		if strings.Contains(row.Summary, "removed") != lost || strings.Contains(page.Body, "PCD&#43;12 ·") != lost {
 			t.Errorf("%d invoices: %s\n%s", row.Problem.Count, row.Summary, page.Body)

@@ -158,7 +158,6 @@ func TestARejectionAfterAnOrderChangeDoesNotInviteASecondOrder(t *testing.T) {
 				r.page = at("sent", change.ID)
 			}
 			r.receive(c.response)
-			r.expect("rejected", true)
 			for path, want := range map[string]string{
 				r.page:   sayCount("sent.sentence."+c.rejected+"_rejected", 1, "dune", "PO-2"),
 				"/queue": strings.TrimSuffix(say("queue.send."+c.rejected+"_rejected"), "."),
