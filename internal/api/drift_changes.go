@@ -42,6 +42,7 @@ type ChangedValue struct{ Place, Before, After string }
 // ChangedDocument names a document in a ChangeTable.
 type ChangedDocument struct {
 	Number string
+	Credit bool // it reduces the debt, although its values may be positive; false if amounts are withheld
 	Alert  uuid.UUID
 	Index  *int // set if it can be decided apart from the other documents of its alert
 }

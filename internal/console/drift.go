@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"html/template"
 	"net/http"
 	"regexp"
 	"slices"
@@ -82,11 +83,15 @@ func (driftItem) NumbersOf(p dedup.PartialDecision) string { return api.PartialN
 // Warning returns the advice for a payment change.
 func (d driftItem) Warning() string { return locale.PaymentWarning(d.PaymentWarning) }
 
-var spacedAmount = regexp.MustCompile(`\b\d{1,3}( \d{3}\b)*(\.\d+)?( [A-Z]{3}\b)?`)
+var (
+	spacedAmount  = regexp.MustCompile(`\b\d{1,3}( \d{3}\b)*(\.\d+)?( [A-Z]{3}\b)?`)
+	maskedAccount = regexp.MustCompile(`\b\w{1,4}…\w{1,4}\b`)
+)
 
-// unbroken keeps each amount of a text on one line, with its currency.
-func unbroken(text string) string {
-	return spacedAmount.ReplaceAllStringFunc(text, func(amount string) string { return strings.ReplaceAll(amount, " ", "\u00a0") })
+// unbroken escapes a text, and keeps each masked account and each amount with its currency on one line.
+func unbroken(text string) template.HTML {
+	text = spacedAmount.ReplaceAllStringFunc(text, func(amount string) string { return strings.ReplaceAll(amount, " ", "\u00a0") })
+	return template.HTML(maskedAccount.ReplaceAllString(template.HTMLEscapeString(text), `<span class="whole">$0</span>`))
 }
 
 // capitalised returns text with its first letter in upper case.

@@ -41,7 +41,8 @@ func TestAFileNamesItsExceptionFirst(t *testing.T) {
 			r := newReviewer(t)
 			path := r.drift("", invoiceFile("1", "20270101", nil), invoiceFile(reference, "20270201", map[int]string{33: newAccount}))
 			r.wantSummaries(account + "; d" + due + "40 invoices")
-			r.before(r.open(path), "<h1", account, `id="changes"`, "data-exception", "<mark>"+newAccount, "I33", "<mark>2027-02-01", "I40")
+			const heading = `Bank account <span class="whole">DE89…3000</span> → <span class="whole">GB82…5432</span> in I33`
+			r.before(r.open(path), "<h1", heading, `id="changes"`, "data-exception", "<mark>"+newAccount, "I33", "<mark>2027-02-01", "I40")
 			if strings.Contains(r.pageAs(accounts.Viewer, path), newAccount) {
 				t.Error("a viewer sees the account")
 			}
@@ -49,6 +50,22 @@ func TestAFileNamesItsExceptionFirst(t *testing.T) {
 				r.decide(path, "keep_original", "message_index", "32")
 				r.wantSummaries("D" + due + "39 invoices")
 			}
+		})
+	}
+}
+
+func TestChangedCreditNotesAreMarked(t *testing.T) {
+	t.Parallel()
+	for typeCode, mark := range map[string]string{"380": "!data-credit", "381": "data-credit"} {
+		t.Run(typeCode, func(t *testing.T) {
+			t.Parallel()
+			r := newReviewer(t)
+			file := func(due string) string {
+				return strings.ReplaceAll(invoiceFile("1", due, nil), "BGM+380", "BGM+"+typeCode)
+			}
+			path := r.drift("", file("20270101"), file("20270201"))
+			r.shows(r.open(path), `id="changes"`, mark)
+			r.shows(r.open("/queue"), "data-number", mark)
 		})
 	}
 }

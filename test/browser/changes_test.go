@@ -74,6 +74,7 @@ func changesTour(t *testing.T) {
 		fmt.Sprintf("Due date 27 December 2026 → 15 January 2027 in %d invoices", n),
 		fmt.Sprintf("Estimated delivery 10 → 12 January in %d despatch advices", n),
 		fmt.Sprintf("Number padded with zeros in %d invoices", n), "Ship to changed", "Constant transport ID")
+	admin.keepsWhole("GB29…6819", narrow)
 	admin.look("changes-queue")
 	queue := rows(admin)
 	admin.open("/")

@@ -35,6 +35,7 @@ type changeTable struct {
 
 func (t *changeTable) add(d api.ChangedDocument, changes difference.Difference, before, after documents.Money) {
 	d.Number = displayed(d.Number)
+	d.Credit = after.Amount.Valid() && after.Amount.Sign() < 0
 	var amounts []documents.Money
 	if before.Amount.Valid() {
 		amounts = documents.AddMoney(amounts, documents.Money{Currency: before.Currency, Amount: model.Neg(before.Amount)})
@@ -180,7 +181,9 @@ func (c *call) renderChanges(t *changeTable) *api.ChangeTable {
 				row.Values, row.Omitted = changedValues(v.Values), max(len(v.Values)-maxTabledValues, 0)
 			}
 			for _, i := range v.Documents {
-				row.Documents = append(row.Documents, t.documents[i])
+				d := t.documents[i]
+				d.Credit = d.Credit && c.who.SeesAmounts()
+				row.Documents = append(row.Documents, d)
 				row.Differences = sum(row.Differences, i)
 			}
 			row.Differences = slices.DeleteFunc(row.Differences, isZero)
