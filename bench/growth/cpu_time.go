@@ -28,6 +28,7 @@ var timedCases = []struct {
 	name    string
 	measure func(*process, context.Context) ([]comparison, error)
 }{
+	{"held batch", (*process).measureHeldBatch},
 	{"shared number", (*process).measureSharedNumber},
 	{"large invoice", (*process).measureLargeInvoice},
 	{"folder backfill", (*process).measureBackfill},
