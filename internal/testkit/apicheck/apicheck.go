@@ -2,7 +2,7 @@
 // undocumented status, content type, field or value fails a test. The responses themselves pass unchanged.
 //
 // A test that runs a server in its own process calls [Watch] first, as webtest.New does. The binaries of package testkit
-// log their violations, which package site reports.
+// end at a violation, which package site reports from their log.
 package apicheck
 
 import (
@@ -55,9 +55,13 @@ func Watch(t testing.TB) {
 	})
 }
 
-// WatchProgram is Watch for a binary. It writes the violations to standard error.
+// WatchProgram is Watch for a binary. It writes the first violation to standard error and ends the process, so
+// that a test which does not read the log fails too.
 func WatchProgram() {
-	install(func(violation string) { fmt.Fprintln(os.Stderr, testkit.APIViolation+violation) })
+	install(func(violation string) {
+		fmt.Fprintln(os.Stderr, testkit.APIViolation+violation)
+		os.Exit(1)
+	})
 }
 
 func install(report func(violation string)) {
