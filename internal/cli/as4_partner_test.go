@@ -114,6 +114,9 @@ as4:
 		expect("new", invoice, "not marked as test data", true)
 		marked := strings.Replace(fmt.Sprintf(as2Invoice, 2, 2, 2), "+AS22'", "+AS22++++++1'", 1)
 		expect("new", write("test.edi", marked), "is in testing", false)
+		expect("new", write("cut.edi", fmt.Sprintf(as2Invoice, 3, 3, 3)[:200]), "not marked as test data", true)
+		must("partners", "apply", "-f", write("new.yaml", "{kind: Partner, id: trial, organisation: north, send: {by: folder, test: true}}"))
+		expect("trial", invoice, "has send.test set", true)
 		expect("new", write("hello.txt", "Hello"), "is in testing", false)
 	})
 	t.Run("what is missing is named", func(t *testing.T) {

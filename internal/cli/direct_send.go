@@ -24,15 +24,15 @@ func checkDirectSend(a *app, store *keys.Store, p *partners.Partner, payloads ..
 	if pause.Held {
 		return errors.New("outbound delivery is paused, so nothing was sent; see `edigw outbound show`, and run `edigw outbound resume` first")
 	}
-	if !p.Testing {
+	if !p.Testing && !p.Send.Test {
 		return nil
 	}
 	for _, payload := range payloads {
 		if err := gateway.Walk(payload, formats.All(nil), gateway.Reading{}, func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
-			if looksReal := fault == nil && !ic.Test; looksReal {
-				return outbound.UnmarkedInTesting(p.ID, ic.Syntax)
+			if isOtherFile := fault != nil && ic.Sender.ID == ""; isOtherFile {
+				return nil
 			}
-			return nil
+			return outbound.CheckTestMode(p, ic.Syntax, ic.Test)
 		}); err != nil {
 			return err
 		}

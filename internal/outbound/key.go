@@ -11,7 +11,6 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/platform/pgrows"
 	"github.com/edigw/edigw/internal/platform/pgtx"
 )
@@ -58,27 +57,13 @@ func checkKey(ctx context.Context, q querier, in *Prepared) (repeated *Message, 
 	case err != nil:
 		return nil, "", err
 	case m == nil:
-		return nil, free, checkTestMode(in)
+		return nil, free, CheckTestMode(in.Partner, in.Syntax, in.Test)
 	case bytes.Equal(m.submittedSHA256, in.SubmittedSHA256[:]), bytes.Equal(m.contentSHA256, in.ContentSHA256[:]):
 		return m, "", nil
 	default:
 		return nil, "", &Refusal{Code: CodeKeyReused, Detail: fmt.Sprintf("The idempotency key %q was used for other content, "+
 			"in outbound message %s (%s %s). Use a new key for each document.", in.Key, m.ID, m.Type, m.Number)}
 	}
-}
-
-func checkTestMode(in *Prepared) error {
-	if in.Partner.Testing && !in.Test {
-		return UnmarkedInTesting(in.Partner.ID, in.Syntax)
-	}
-	if !in.Partner.Send.Test || in.Test {
-		return nil
-	}
-	cause := "the interchange is not marked as test data. Set ISA15 to T or UNB 0035 to 1"
-	if in.Syntax == edi.SyntaxXML {
-		cause = "an XML document cannot be marked as test data. Send it to a partner that has the test system's address"
-	}
-	return &Refusal{Code: CodeInvalid, Detail: fmt.Sprintf("Partner %s has send.test set, but %s, or remove the setting.", in.Partner.ID, cause)}
 }
 
 // Repeated returns the message that was submitted with exactly these bytes under this key, once it is durable, or nil.

@@ -28,6 +28,8 @@ type stored struct {
 	keys        []int64
 	record      ledger.Record
 	document    uuid.UUID
+
+	bill *billing.Bill // of an invoice, once it is needed
 }
 
 const storedColumns = `ref, destination, kind, keys, record, document_id`
@@ -108,7 +110,11 @@ func (q *Query) isRecord(v ledger.Vendor) bool {
 
 // Compare returns an entry of the ERP with the reasons to take it for the invoice, and whether they suffice.
 func (q *Query) Compare(destination string, x *ledger.Invoice) (Entry, bool) {
-	known := debt.Known{Source: debt.Books, Bill: BillOf(x), Number: x.Number, Supplier: billing.OtherVendor}
+	return q.compare(destination, x, BillOf(x))
+}
+
+func (q *Query) compare(destination string, x *ledger.Invoice, bill *billing.Bill) (Entry, bool) {
+	known := debt.Known{Source: debt.Books, Bill: bill, Number: x.Number, Supplier: billing.OtherVendor}
 	if q.isSupplier(x.Vendor) {
 		known.Supplier = billing.SameSupplier
 	}
@@ -194,7 +200,10 @@ func (q *Query) answer(candidates []*stored) Result {
 	for _, r := range candidates {
 		switch x := r.record.(type) {
 		case *ledger.Invoice:
-			if entry, same := q.Compare(r.destination, x); same {
+			if r.bill == nil {
+				r.bill = BillOf(x)
+			}
+			if entry, same := q.compare(r.destination, x, r.bill); same {
 				entry.Ref = r.ref
 				entry.Document = r.document
 				result.Entries = append(result.Entries, entry)

@@ -33,11 +33,7 @@ func RememberAdvices(ctx context.Context, tx pgx.Tx, refs documents.Refs) error 
 		}
 		notes := map[uuid.UUID][]string{}
 		if err := chunk.EachLine(ctx, tx, func(id uuid.UUID, l *documents.Line) {
-			for _, number := range chain.DeliveriesOf(l) {
-				if len(notes[id]) < maxCitedAdvices && !slices.Contains(notes[id], number) {
-					notes[id] = append(notes[id], number)
-				}
-			}
+			notes[id] = append(notes[id], chain.DeliveriesOf(l)...)
 		}); err != nil {
 			return err
 		}
@@ -56,7 +52,7 @@ func RememberAdvices(ctx context.Context, tx pgx.Tx, refs documents.Refs) error 
 			for _, number := range summary.Consignment.Ladings {
 				keys = append(keys, ladingKey(number))
 			}
-			for _, k := range keys {
+			for _, k := range slices.Compact(slices.Sorted(slices.Values(keys))) {
 				partner.Text(d.Partner)
 				document.UUID(d.ID)
 				key.Text(k)

@@ -15,9 +15,6 @@ import (
 	"github.com/edigw/edigw/internal/platform/pgrows"
 )
 
-// maxCitedAdvices limits the numbers in the lines of one invoice that are looked up.
-const maxCitedAdvices = 1000
-
 // readDeliveries sets the summary of each invoice's header, and the keys of onRecord.
 func (x *investigation) readDeliveries(ctx context.Context) error {
 	var citing []*Unlinked // in their lines
@@ -68,10 +65,8 @@ func readLineDeliveries(ctx context.Context, q pgrows.Querier, invoices []*Unlin
 		cited = append(cited, byID[u.Invoice.ID])
 	}
 	return cited, refs.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) {
-		if numbers := byID[id]; len(numbers) < maxCitedAdvices {
-			for _, number := range chain.DeliveriesOf(l) {
-				numbers[number] = false
-			}
+		for _, number := range chain.DeliveriesOf(l) {
+			byID[id][number] = false
 		}
 	})
 }

@@ -180,7 +180,7 @@ func balanceCases(ctx context.Context, q pgrows.Querier, cases []balanceCase) (b
 
 func (c balanceCase) balance(summaries map[uuid.UUID]*chain.Document) chain.Balance {
 	if slices.ContainsFunc(c.headers(), func(h *documents.Stored) bool { return summaries[h.ID] == nil }) {
-		return chain.Balance{}
+		return chain.Balance{Incomplete: true}
 	}
 	var advices, invoices []*chain.Document
 	for _, h := range c.advices {

@@ -10,9 +10,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/shipment"
 )
 
-// loadAdvicesAtOnce is the number of an order's despatch advices that are searched together, from the latest to the oldest.
-const loadAdvicesAtOnce = 200
-
 // needsLoads reports whether only the despatch advices of u's order can show what was despatched for it.
 func (u *Unlinked) needsLoads() bool {
 	citesNoDelivery := u.onRecord != nil && len(u.onRecord) == 0
@@ -62,9 +59,8 @@ func (x *investigation) findLoads(ctx context.Context) error {
 	return nil
 }
 
-// searchLoads reads advices until each invoice has found some.
 func (x *investigation) searchLoads(ctx context.Context, invoices []*Unlinked, advices documents.Refs) error {
-	for chunk := range slices.Chunk(advices, loadAdvicesAtOnce) {
+	for chunk := range slices.Chunk(advices, headersAtOnce) {
 		headers, err := chunk.Load(ctx, x.tx, documents.WithDetail)
 		if err != nil {
 			return err
@@ -73,9 +69,6 @@ func (x *investigation) searchLoads(ctx context.Context, invoices []*Unlinked, a
 			for i := range headers {
 				x.considerLoad(u, &headers[i])
 			}
-		}
-		if invoices = slices.DeleteFunc(invoices, func(u *Unlinked) bool { return u.byLading || u.sameDay != nil }); len(invoices) == 0 {
-			break
 		}
 	}
 	return nil

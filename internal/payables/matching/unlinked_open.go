@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -115,7 +116,17 @@ func (x *investigation) findOpen(ctx context.Context) error {
 		order by id desc`, owners, ids)
 }
 
-// listOpen returns all open orders of the partners, with their suppliers.
+// earliestOrderDate returns a date before which no order is [WithinAYear] of any invoice, or "".
+func (x *investigation) earliestOrderDate() string {
+	earliest := slices.MinFunc(x.list, func(a, b *Unlinked) int { return strings.Compare(a.Invoice.IssueDate, b.Invoice.IssueDate) })
+	day, err := time.Parse(time.DateOnly, earliest.Invoice.IssueDate)
+	if err != nil {
+		return ""
+	}
+	return day.AddDate(0, 0, -366).Format(time.DateOnly)
+}
+
+// listOpen returns the partners' open orders that are recent enough, with their suppliers.
 func (x *investigation) listOpen(ctx context.Context, partners []string) ([]*openOrder, error) {
 	var parties []*party
 	scan := func(row pgx.CollectableRow) (*openOrder, error) {
@@ -131,9 +142,11 @@ func (x *investigation) listOpen(ctx context.Context, partners []string) ([]*ope
 				select summary ->> 'number', coalesce(summary ->> 'issue_date', ''), `+sellerColumn+`,
 					summary #>> '{books,terms}', `+keyColumn+` from match_document
 				where partner_id = partner and `+pgrows.Seek("document_id", "l.order_id")+`) as d (number, date, seller, terms, key)) as o
+		where date = '' or date >= $2
 		union all
 		select partner, document_id, number, issue_date, seller, null from unnest($1::text[]) as partner cross join lateral (
-			select * from match_purged where partner_id = partner and totals is not null offset 0) as o`, partners)
+			select * from match_purged where partner_id = partner and totals is not null offset 0) as o
+		where issue_date = '' or issue_date >= $2`, partners, x.earliestOrderDate())
 	if err != nil {
 		return nil, err
 	}

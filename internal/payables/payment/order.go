@@ -113,7 +113,7 @@ func checkSharedExcess(e *Evidence) []Reason {
 	}
 	if e.TooManySharers {
 		reasons = append(reasons, because(OrderNotCompared,
-			"More than %d other invoices bill the same shipment, so the quantities could not be added up.", maxSharingInvoices)...)
+			"Its shipment has too many invoices or lines, so the quantities could not be added up.")...)
 		reasons[len(reasons)-1].Level = shipmentLevel
 	}
 	return reasons
@@ -289,7 +289,7 @@ func (a *assessment) addOrderEvidence(ctx context.Context, x *Payment, e *Eviden
 	e.OrderEvidence = OrderEvidence{Order: verdict.Result, OrderReason: verdict.Reason, Unlinked: a.unlinked[x.Document],
 		OrderWarnings: verdict.Warnings, RequireOrder: a.partners[x.Partner].Policy.RequireOrder,
 		SharedExcess: a.balances[x.Document].Warnings, PurgedSharer: a.balances[x.Document].purged,
-		TooManySharers: a.balances[x.Document].crowded}
+		TooManySharers: a.balances[x.Document].Incomplete}
 	e.OrderLevel = verdict.Level
 	if x.WasReleased {
 		e.Recount = verdict.Shortage

@@ -22,9 +22,8 @@ const maxSharingInvoices = 200
 // shipmentBalance is the balance of an invoice's shipments. It has warnings only if no other check reports the excess.
 type shipmentBalance struct {
 	chain.Balance
-	purged  string      // the number of another invoice whose quantities are no longer known
-	crowded bool        // it has more than maxSharingInvoices others, and no other limit
-	others  []uuid.UUID // whose statuses it depends on
+	purged string      // the number of another invoice whose quantities are no longer known
+	others []uuid.UUID // whose statuses it depends on
 }
 
 // shipmentBalancer finds the balances for a batch.
@@ -74,7 +73,8 @@ func (b *shipmentBalancer) run(ctx context.Context, batch []*Payment) (map[uuid.
 	}
 	balances := map[uuid.UUID]shipmentBalance{}
 	for i, s := range b.subjects {
-		balance := shipmentBalance{Balance: results[i], crowded: s.crowded && s.dependsOnBalance()}
+		balance := shipmentBalance{Balance: results[i]}
+		balance.Incomplete = (balance.Incomplete || s.crowded) && s.dependsOnBalance()
 		if !s.lacksOrder || b.areDuplicates(s, list[i].Others) {
 			balance.Warnings = nil
 		}

@@ -61,6 +61,8 @@ type Balance struct {
 	Beside []uuid.UUID
 	// SeparateLoad is set if the invoice has one of several loads of its day to itself.
 	SeparateLoad bool
+	// Incomplete is set if there were too many invoices or lines to add them all up.
+	Incomplete bool
 }
 
 // BalanceShipments adds an invoice to the other invoices and credit notes for its shipments. advices must be those of all.

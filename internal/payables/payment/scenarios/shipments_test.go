@@ -140,6 +140,18 @@ func TestNoLimitReleasesAnInvoiceUnchecked(t *testing.T) {
 		r.bill("R1", 7, lading, 10, 10)
 		r.expectDuplicates("acme", "R1:blocked")
 	})
+	t.Run("excess over the last of 1,200 delivery notes", func(t *testing.T) {
+		r := newRig(t)
+		r.advise("LS-2199", 5, "", 5)
+		r.sendMany("INVOIC", 1, func(int) string {
+			var lines strings.Builder
+			for i := range 1200 {
+				fmt.Fprintf(&lines, "LIN+%d++4006381333931:EN'QTY+47:10'MOA+203:10'PRI+AAA:1'RFF+DQ:LS-%d'", i+1, 1000+i)
+			}
+			return "BGM+380+R1+9'DTM+137:20261206:102'" + parties + "CUX+2:EUR:4'" + lines.String() + "UNS+S'MOA+86:12000'"
+		})
+		r.expectDuplicates("acme", "R1:blocked")
+	})
 	t.Run("excess over an advice whose first invoice is one of 251", func(t *testing.T) {
 		r := newRig(t)
 		r.advise("L1", 5, "", 1000)
