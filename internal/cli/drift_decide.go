@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -38,6 +39,7 @@ type driftDecide struct {
 
 type driftApprove struct {
 	alertRef
+	DryRun bool `help:"Show the effect and any new payment details without changing anything."`
 	actionFlags
 }
 
@@ -63,24 +65,60 @@ func (c *driftDecide) Run(a *app) error {
 			Messages: c.MessageIndex, Original: c.Original, Confirmation: c.Confirmation, DryRun: c.DryRun})
 }
 
-func (c *driftApprove) Run(a *app) error { return c.send(a, c.alertRef, "approve", nil) }
+// Run shows the payment details that the proposal accepts, and approves only the proposal for which it has shown them.
+func (c *driftApprove) Run(a *app) error {
+	alert, err := c.selectAlert(a, c.alertRef)
+	if err != nil {
+		return err
+	}
+	var d api.DriftDetail
+	if _, err := a.call(c.connection, http.MethodGet, "/drift/"+url.PathEscape(alert), nil, nil, &d); err != nil {
+		return err
+	}
+	query := url.Values{}
+	if c.DryRun {
+		query.Set("dry_run", "true")
+	}
+	if d.Proposed != nil {
+		query.Set("proposed_at", d.Proposed.At.Format(time.RFC3339Nano))
+	}
+	var payees []string
+	for _, change := range d.PaymentChanges {
+		payees = append(payees, fmt.Sprintf("New bank details: %s (%s).", change.Details, change.Invoices()))
+	}
+	if payees != nil && d.Confirmation != "" {
+		payees = append(payees, "Confirmation: "+d.Confirmation)
+	}
+	return c.perform(a, alert, "approve", query, nil, payees...)
+}
 
 func (c *driftWithdraw) Run(a *app) error {
 	return c.send(a, c.alertRef, "withdraw", api.Withdrawal{Note: c.Note})
 }
 
-// send performs the action and prints its result. A number does not select an alert that also covers other documents.
-func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
+// selectAlert returns the ID of an alert. A number does not select an alert that also covers other documents.
+func (c *actionFlags) selectAlert(a *app, ref alertRef) (string, error) {
 	alert, found, err := a.alertID(c.connection, ref.Partner, ref.Alert)
+	if err == nil && found != nil && found.Undecided() && coversOtherDocuments(*found, ref.Alert) {
+		err = usage.Errorf("the drift of %q also covers other documents; check them with `edigw drift show %s`, and then "+
+			"use that ID instead of the number", ref.Alert, alert)
+	}
+	return alert, err
+}
+
+// send performs an action on the selected alert.
+func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
+	alert, err := c.selectAlert(a, ref)
 	if err != nil {
 		return err
 	}
-	if found != nil && found.Undecided() && coversOtherDocuments(*found, ref.Alert) {
-		return usage.Errorf("the drift of %q also covers other documents; check them with `edigw drift show %s`, and then "+
-			"use that ID instead of the number", ref.Alert, alert)
-	}
+	return c.perform(a, alert, verb, nil, body)
+}
+
+// perform performs the action, and prints its result with further lines.
+func (c *actionFlags) perform(a *app, alert, verb string, query url.Values, body any, further ...string) error {
 	var did gateway.Ruling
-	text, err := a.call(c.connection, http.MethodPost, "/drift/"+url.PathEscape(alert)+"/"+verb, nil, body, &did)
+	text, err := a.call(c.connection, http.MethodPost, "/drift/"+url.PathEscape(alert)+"/"+verb, query, body, &did)
 	if err != nil {
 		return err
 	}
@@ -96,6 +134,7 @@ func (c *actionFlags) send(a *app, ref alertRef, verb string, body any) error {
 	} else {
 		lines = append(lines, api.DescribeNames(did.Names)...)
 	}
+	lines = append(lines, further...)
 	if did.Needs != "" {
 		a.progress("%s", did.Needs)
 	}

@@ -136,7 +136,9 @@ func withDeclined(summary string, d *dedup.Declined) string {
 // DE89…3000 → GB82…5432 in I33; due date 1 January → 1 February in 40 invoices". It returns "" if the headline says more.
 func SummaryOf(a *dedup.Alert) string {
 	d := difference.In(a.Detail)
-	if d.Shares == nil || !a.Undecided() || a.DigestsSeen() != 1 || doubtsOf(a) != nil && !d.HasException() {
+	// After decisions on single messages, d describes only those that were left.
+	keepsException := d.HasException() && len(a.History().Partial) == 0
+	if d.Shares == nil || !a.Undecided() && !keepsException || a.DigestsSeen() != 1 || doubtsOf(a) != nil && !d.HasException() {
 		return ""
 	}
 	var parts []string

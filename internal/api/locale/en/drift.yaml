@@ -65,7 +65,7 @@ drift.no_next: Nothing else in this list needs you.
 drift.other_signer: The two payloads were not signed with the same certificate. Check the evidence before you accept the new payload.
 drift.outdated: Another payload has replaced the original since this drift was opened. The comparison still uses the original payload.
 drift.setting: "This kind of drift has occurred repeatedly. Consider using this setting for the partner:"
-drift.later: "The partner has sent these messages about the same documents since, so the held version may be outdated:"
+drift.later: "These messages about the same or similar documents have arrived since, so the held version may be outdated:"
 drift.later.message: "{0}: {1}, {2}"
 drift.later.purpose.original: an original
 drift.later.purpose.replace: a replacement
