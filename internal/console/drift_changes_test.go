@@ -66,6 +66,13 @@ func TestChangedCreditNotesAreMarked(t *testing.T) {
 			path := r.drift("", file("20270101"), file("20270201"))
 			r.shows(r.open(path), `id="changes"`, mark)
 			r.shows(r.open("/queue"), "data-number", mark)
+
+			r = newReviewer(t) // a row of several
+			for n := range 3 {
+				text := strings.ReplaceAll(priced(fmt.Sprint(n+1), n+1, 25), "BGM+380", "BGM+"+typeCode)
+				r.drift("", text, strings.ReplaceAll(priced(fmt.Sprint(n+1), n+1, 26), "BGM+380", "BGM+"+typeCode))
+			}
+			r.shows(r.open("/queue"), "!data-number", mark)
 		})
 	}
 }

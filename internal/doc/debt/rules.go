@@ -209,7 +209,11 @@ func (s *situation) findOverlap() *Finding {
 }
 
 func billedTwice(k *Known, why string) *Finding {
-	f := naming(k, k.Number, "It may repeat invoice %s.")
+	sentence := "It may repeat invoice %s."
+	if k.Bill != nil && k.Bill.IsCredit() {
+		sentence = "It may repeat credit note %s."
+	}
+	f := naming(k, k.Number, sentence)
 	f.Text += " " + why
 	f.Twice = true
 	return f
