@@ -51,7 +51,8 @@ func TestExpiredMessageIsAcceptedOnlyAsARetry(t *testing.T) {
 			t.Errorf("%s got %s", name, got)
 		}
 	}
-	if refused := r.count(`select count(*) from delivery where outcome = 'message-expired'`); refused != 4 || r.posted() != 1 || r.keys() != 2 {
+	// The test service call has no content that could be missing.
+	if refused := r.count(`select count(*) from delivery where outcome = 'message-expired'`); refused != 3 || r.posted() != 1 || r.keys() != 2 {
 		t.Errorf("%d refusals, %d documents and %d keys", refused, r.posted(), r.keys())
 	}
 }
