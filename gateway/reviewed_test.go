@@ -133,7 +133,7 @@ func TestReviewed(t *testing.T) {
 	t.Run("what is refused without a key is kept up to a cap", func(t *testing.T) {
 		r := newRig(t)
 		r.exec(`insert into delivery (partner_id, delivery_id, seq, purge_month, received_at, transport, verdict, outcome, bytes, payload_id)
-			select 'acme', (lpad(to_hex((extract(epoch from now()) * 1000)::bigint), 12, '0') || '7000' || '8000' || lpad(to_hex(n), 12, '0'))::uuid, 0, '2030-01-01', now(), 'http', 'refused', 'x', 1, gen_random_uuid()
+			select 'acme', (lpad(to_hex((extract(epoch from now()) * 1000)::bigint), 12, '0') || '7000' || '8000' || lpad(to_hex(n), 12, '0'))::uuid, 0, '2030-01-01', now(), 'http', 'first', 'x', 1, gen_random_uuid()
 			from generate_series(1, 1000) n`)
 		other := interchangeFrom("9520009999999:14", "261129:1015", "REF9", message{number: "R-9"})
 		r.must("", other, gateway.First, gateway.ToldSenderNotAllowed, "")

@@ -394,7 +394,8 @@ func (l *locator) plan(t *testing.T, sql string, args []any) (faults []string) {
 	walk = func(n node) {
 		// A partition is named as its table, and more.
 		ours := slices.ContainsFunc(l.tables, func(table string) bool { return n.Relation == table || strings.HasPrefix(n.Relation, table+"_") })
-		if ours && n.Alias != allPartners && strings.HasSuffix(n.Type, "Scan") && n.Type != "Bitmap Index Scan" && !strings.Contains(n.Index+n.Recheck+n.Filter, "partner_id") {
+		acrossPartners := strings.HasPrefix(n.Alias, allPartners) // a plan numbers a repeated alias
+		if ours && !acrossPartners && strings.HasSuffix(n.Type, "Scan") && n.Type != "Bitmap Index Scan" && !strings.Contains(n.Index+n.Recheck+n.Filter, "partner_id") {
 			faults = append(faults, fmt.Sprintf("the plan has a %s of %s without its partner_id", n.Type, n.Relation))
 		}
 		for _, child := range n.Plans {

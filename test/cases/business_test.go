@@ -14,7 +14,7 @@ var business = []situation{
 					"UCI 4", "UCM 1 INVOIC 4", "UCS 1 13"},
 				stored: nothing, mend: []string{"DTM+137", "BGM+380+RG-1+9'DTM+137", "UNT+16", "UNT+17"}}}},
 			{name: "36 characters", steps: []step{{send: "81-invoic-no-number-c.edi",
-				want: []string{"422 first invalid-interchange", "REF000703 rejected", "INVOIC refused", "warning 39 element-too-long, segment 2 BGM", "error 39 document-number-too-long, segment 2 BGM",
+				want: []string{"422 first invalid-interchange", "REF000703 rejected", "INVOIC RRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRR refused", "warning 39 element-too-long, segment 2 BGM", "error 39 document-number-too-long, segment 2 BGM",
 					"UCI 4", "UCM 1 INVOIC 4", "UCS 2", "UCD 39 3"},
 				stored: nothing, mend: []string{"RRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRR", "RRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRR"}}}}}},
 
@@ -62,7 +62,7 @@ var business = []situation{
 			{name: "UNB of eight digits under version 3", steps: []step{{send: "89-dates-b.edi",
 				want: accepted("REF000741", "RG-63", "warning 39 unb-date-length, segment 1 UNB"), stored: invoice("RG-63", "")}}},
 			{name: "31 November", steps: []step{{send: "89-dates-c.edi",
-				want: []string{"422 first invalid-interchange", "REF000742 rejected", "INVOIC refused", "error 12 invalid-date, segment 3 DTM",
+				want: []string{"422 first invalid-interchange", "REF000742 rejected", "INVOIC RG-64 refused", "error 12 invalid-date, segment 3 DTM",
 					"warning issue-date-missing, segment 1 UNH", "UCI 4", "UCM 1 INVOIC 4", "UCS 3", "UCD 12 2 2"},
 				stored: nothing, mend: []string{"20261131", "20261130"}}}},
 			{name: "DTM with nothing", steps: []step{{send: "89-dates-d.edi",
@@ -75,7 +75,7 @@ var business = []situation{
 		does: "Two decimals are implied; an explicit point is rejected (AK4 code 6)",
 		tries: []try{
 			{name: "9588", steps: []step{{send: "91-tds-implied-a.edi", want: accepted810("000000760", "INV-50"), stored: invoice810("INV-50", "9.588", "95.88")}}},
-			{name: "95.88", steps: []step{{send: "91-tds-implied-b.edi", want: []string{"422 first invalid-interchange", "000000761 rejected", "810 refused",
+			{name: "95.88", steps: []step{{send: "91-tds-implied-b.edi", want: []string{"422 first invalid-interchange", "000000761 rejected", "810 INV-51 refused",
 				"warning 6 element-characters, segment 5 TDS", "error 6 invalid-number, segment 5 TDS", "AK1*IN*761", "AK2*810*0001", "AK3*TDS*5**8", "AK4*1**6", "AK5*R*5", "AK9*R*1*1*0"}, stored: nothing, mend: []string{"95.88", "9588"}}}},
 			{name: "5 and -12050", steps: []step{{send: "91-tds-implied-c.edi", want: []string{"201 first", "000000762 accepted", "810 INV-52 posted", "810 INV-53 posted",
 				"note negative-price, segment 4 IT1", "note negative-total, segment 5 TDS", "AK1*IN*762", "AK2*810*0001", "AK5*A", "AK2*810*0002", "AK5*A", "AK9*A*2*2*2"},

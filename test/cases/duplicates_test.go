@@ -82,7 +82,7 @@ var duplicates = []situation{
 		tries: []try{
 			{name: "rolled back", run: rolledBackGoesThrough},
 			{name: "refused", settings: "types: [DESADV]", steps: []step{
-				{send: "46-failed-then-resent.edi", want: []string{"422 first unsupported", "REF000412 rejected", "INVOIC refused",
+				{send: "46-failed-then-resent.edi", want: []string{"422 first unsupported", "REF000412 rejected", "INVOIC RG-32 refused",
 					"error 14 unsupported-message-type, segment 1 UNH", "UCI 4", "UCM 1 INVOIC 4 14 UNH"}, stored: nothing},
 				{send: "46-failed-then-resent.edi", settings: "types: [DESADV, INVOIC]",
 					want: append([]string{"201 re-evaluation"}, accepted("REF000412", "RG-32")[1:]...), stored: invoice("RG-32", "")},

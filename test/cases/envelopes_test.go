@@ -136,11 +136,11 @@ var envelopes = []situation{
 		does: "Nothing is posted; under `acceptance: message` the valid one is",
 		tries: []try{
 			{name: "acceptance: interchange", steps: []step{{send: "17-unt-count.edi",
-				want: []string{"422 first invalid-interchange", "REF000127 rejected", "INVOIC RG-8 refused", "INVOIC refused",
+				want: []string{"422 first invalid-interchange", "REF000127 rejected", "INVOIC RG-8 refused", "INVOIC RG-9 refused",
 					"error 29 unt-count-mismatch, segment 17 UNT", "UCI 4", "UCM 2 INVOIC 4 29 UNT"},
 				stored: nothing, mend: []string{"UNT+18+2", "UNT+17+2"}}}},
 			{name: "acceptance: message", settings: "acceptance: message", steps: []step{{send: "17-unt-count.edi",
-				want: []string{"201 first", "REF000127 partly", "INVOIC RG-8 posted", "INVOIC refused",
+				want: []string{"201 first", "REF000127 partly", "INVOIC RG-8 posted", "INVOIC RG-9 refused",
 					"error 29 unt-count-mismatch, segment 17 UNT", "UCI 7", "UCM 1 INVOIC 7", "UCM 2 INVOIC 4 29 UNT"},
 				stored: invoice("RG-8", ""), mend: []string{"UNT+18+2", "UNT+17+2"}, mended: "completion"}}}}},
 
@@ -214,13 +214,13 @@ var characters = []situation{
 		does: "Rejected (0085 = 21)",
 		tries: []try{
 			{name: "a lone 0xFC under UNOY", steps: []step{{send: "34-invalid-utf8-nul-a.edi",
-				want: []string{"422 first invalid-interchange", "REF000306 rejected", "INVOIC refused", "error 21 character-invalid, segment 5 NAD",
+				want: []string{"422 first invalid-interchange", "REF000306 rejected", "INVOIC RG-26-10871 refused", "error 21 character-invalid, segment 5 NAD",
 					"UCI 4", "UCM 1 INVOIC 4", "UCS 5", "UCD 21 5"},
 				stored: nothing, mend: []string{"S\xfcd", "Süd"}}}},
 			{name: "the same where the partner's text is one or the other", settings: "reading: {charset: detect}", steps: []step{{send: "34-invalid-utf8-nul-a.edi",
 				want: accepted("REF000306", "RG-26-10871", "note charset-detected, segment 5 NAD"), stored: invoice("RG-26-10871", "Süd")}}},
 			{name: "NUL in a name", steps: []step{{send: "34-invalid-utf8-nul-b.edi",
-				want: []string{"422 first invalid-interchange", "REF000307 rejected", "INVOIC refused", "error 21 character-invalid, segment 5 NAD",
+				want: []string{"422 first invalid-interchange", "REF000307 rejected", "INVOIC RG-26-10871 refused", "error 21 character-invalid, segment 5 NAD",
 					"UCI 4", "UCM 1 INVOIC 4", "UCS 5", "UCD 21 5"},
 				stored: nothing, mend: []string{"Tal\x00quist", "Talquist"}}}}}},
 }

@@ -47,7 +47,7 @@ func (d *Documents) Queue(b *pgx.Batch) {
 			where p.number <> ''
 			union
 			select held.* from posted as p, lateral (
-				select partner_id, message_id, message_index from document_decision
+				select partner_id, message_id, message_index from document_decision anywhere
 				where original_id = p.id::uuid and action || '' = 'hold' offset 0) as held
 			union
 			select compared.* from posted as p, lateral (
