@@ -71,3 +71,18 @@ func TestLongDespatchAdviceKeepsItemsInTheirPackages(t *testing.T) {
 	}
 	r.nothingFailed()
 }
+
+func TestADespatchAdviceAtAWebhookIsNotCalledDelivered(t *testing.T) {
+	t.Parallel()
+	d := deskAt(newRig(t))
+	d.MustExec(`insert into subscription (name, spec, from_xid) values
+		('erp', '{"name": "erp", "types": ["document.created"], "webhook": {"url": "https://erp.example/"}}', pg_current_xact_id())`)
+	d.Receive("acme", "", "UNB+UNOC:3+9520001000010:14+9520002000019:14+261127:0900+1'UNH+1+DESADV:D:96A:UN'BGM+351+LS-1+9'"+
+		"DTM+137:20261127:102'CPS+1'LIN+1++A:SA'QTY+12:1'UNT+7+1'UNZ+1+1'")
+	d.MustExec(`insert into subscription_attempt (partner_id, attempt_id, subscription, event_id, status, took_ms)
+		select partner_id, event_id, 'erp', event_id, 200, 1 from outbox where type = 'document.created'`)
+	page := d.shown(at("documents", d.One(`select document_id::text from document`)), nil, "To your systems:", ">Passed on<")
+	if strings.Contains(page, ">Delivered<") {
+		t.Error("the page reads as if the goods had arrived")
+	}
+}

@@ -148,7 +148,10 @@ func TestPagesOfferTheirDownloads(t *testing.T) {
 			t.Errorf("%s of %s: %d, without %q", id, page, a.Status, content)
 		}
 	}
-	d.shown("/partners/acme/sheet", nil, `id="print"`)
+	notices, sheet, _ := strings.Cut(d.shown("/partners/acme/sheet", nil, `id="print"`), `<article class="card partners-sheet">`)
+	if lead := html.EscapeString(say("partners.sheet.lead")); !strings.Contains(notices, lead) || strings.Contains(sheet, `id="loopback"`) {
+		t.Error("an internal notice is inside the sheet, which is the only part that is printed")
+	}
 	download("/partners/acme/sheet", "download", "9520001000010")
 	d.Receive("acme", "", webtest.Invoice{Reference: "1", Number: "RE-1", Total: "100.00"}.Text())
 	page := at("documents", d.One(`select document_id::text from document`))
