@@ -289,8 +289,7 @@ CREATE FUNCTION public.search_amount(amount text) RETURNS text
 CREATE FUNCTION public.search_form(number text) RETURNS text
     LANGUAGE sql IMMUTABLE PARALLEL SAFE
     RETURN upper((translate("left"(number, 2000), ' 	
-
-!"#$%&''()*+-/:;<=>?@[\]^_`{|}~'::text, ''::text) COLLATE "default"));
+!"#$%&''()*+-/:;<=>?@[\]^_`{|}~'::text, ''::text) COLLATE "default"));
 
 CREATE FUNCTION public.search_terms(partner text, searched text) RETURNS text[]
     LANGUAGE sql IMMUTABLE PARALLEL SAFE
