@@ -172,7 +172,7 @@ func TestPartnersAdd(t *testing.T) {
 
 	var r ran
 	wait.Until(t, "the gateway has its certificate", func() bool { r = g.do("partners", "certificates", "ours", "first"); return r.code == exitOK })
-	certificate := g.write("certificate.pem", r.out)
+	certificate, _ := testkit.Certificate(t, t.TempDir(), "partner")
 	for channel, flags := range map[string]string{
 		"as2":    "--as2-id SECOND --as2-url https://HOST/as2 --certificate " + certificate,
 		"as4":    "--as4-id urn:a --our-as4-id urn:b --as4-url https://HOST/as4 --as4-service urn:s --as4-action Deliver",
