@@ -97,7 +97,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = h.quarantine(r.Context(), o, client, err)
 		line.Reason, line.Err = reasonOf(err)
 		line.Diagnosis = o.diagnosis(err)
-		line.Request.HasContent = !o.isTest && !errors.As(err, new(*errorSent))
+		line.Request.HasContent = (!o.isTest || o.isJournalled(err)) && !errors.As(err, new(*errorSent))
 		line.Request.Journalled = o.isJournalled(err)
 		answer, err = o.refusal(r.Context(), err)
 	}

@@ -93,7 +93,8 @@ func (o *opened) isJournalled(refused error) bool {
 	if ok {
 		_, ok = journalled[e.Code]
 	}
-	return ok && o.partner != nil && !o.isTest // a journalled refusal counts as a missing message
+	// A journalled refusal opens a row. A test message needs one only if a further certificate may verify it.
+	return ok && o.partner != nil && (!o.isTest || e.Code == FailedAuthentication)
 }
 
 // quarantine journals a rejection under a known name, within the partner's daily cap, with the raw request if it is
