@@ -49,14 +49,14 @@ func TestSlowOrFailingCountsDoNotStallAPage(t *testing.T) {
 func TestNavigationShowsTheQueueCount(t *testing.T) {
 	t.Parallel()
 	r := filled(t)
-	var summary api.QueueSummary
-	if r.Get(accounts.Viewer, "/queue/summary", &summary); summary.Total == 0 {
+	session := r.sessionOf(accounts.Viewer, 0, 0)
+	rows := strings.Count(r.browse(session, http.MethodGet, "/queue", nil).Body, "<tr data-row")
+	if rows == 0 {
 		t.Fatal("the queue is empty")
 	}
-	session := r.sessionOf(accounts.Viewer, 0, 0)
-	wait.Progress(t, fmt.Sprint("the navigation counts ", summary.Total), func() (string, bool) {
+	wait.Progress(t, fmt.Sprint("the navigation counts ", rows), func() (string, bool) {
 		got := captured(`id="count-work_queue"[^>]*>(\d+)`, r.browse(session, http.MethodGet, "/account", nil).Body)
-		return got, got == strconv.Itoa(summary.Total)
+		return got, got == strconv.Itoa(rows)
 	})
 }
 
