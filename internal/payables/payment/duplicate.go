@@ -20,7 +20,7 @@ type DuplicateEvidence struct {
 
 	AccountsExpired  bool // trusted accounts have expired, so an unknown supplier's first account needs a confirmation
 	PredatesAccounts bool // it is so old that its own accounts may have expired
-	TwinCompared     bool // it has been compared with an earlier invoice of the same date, total and lines
+	TwinCompared     bool // it has been compared with the invoice of the same date, total and lines that came first
 
 	ListedBy string // the number of an invoice that cites it as its invoice list
 }

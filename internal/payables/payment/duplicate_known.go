@@ -6,7 +6,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/internal/doc/debt"
+	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 )
 
@@ -20,8 +22,11 @@ func (a *assessment) addDuplicateEvidence(x *Payment, e *Evidence) {
 			e.Debt.Replaces = &debt.Known{Document: old.Document, Number: old.Number}
 		}
 	}
+	onReceipt := e.finding(checks.PossibleDuplicate)
 	e.TwinCompared = slices.ContainsFunc(similar.twins, func(t *storedBill) bool {
-		return t.Number != d.Number && a.other(x, t.document, "").Earlier
+		// Of two concurrent deliveries, the later one may commit first, and the finding then names it.
+		named := onReceipt != nil && onReceipt.Message == posting.TwinText(t.Number)
+		return t.Number != d.Number && (named || a.other(x, t.document, "").Earlier)
 	})
 	if own.releasedEarlier && (x.Status == Released || !x.Has(PossibleDuplicate)) { // an upgrade takes no release back
 		e.TwinCompared = true

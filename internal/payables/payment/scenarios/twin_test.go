@@ -1,6 +1,14 @@
 package scenarios_test
 
-import "testing"
+import (
+	"net/http"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/testkit/webtest"
+)
 
 func TestTwinsAreConfirmedWithAndWithoutPaymentChecks(t *testing.T) {
 	for _, state := range []string{"on", "off"} {
@@ -16,6 +24,42 @@ func TestTwinsAreConfirmedWithAndWithoutPaymentChecks(t *testing.T) {
 			} else {
 				r.is("bills", r.One(`select count(*)::text from payment_bill`), "0")
 			}
+		})
+	}
+}
+
+func TestOneTwinIsReleasedIfTheLaterDeliveryCommitsFirst(t *testing.T) {
+	for name, c := range map[string]struct {
+		checkedInTurn bool
+		total         string // 119.00 does not add up, which blocks both until an operator releases them
+	}{
+		"checked together":           {false, "100.00"},
+		"checked in turn":            {true, "100.00"},
+		"blocked for another reason": {true, "119.00"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t)
+			var earlier []uuid.UUID
+			for range 100 {
+				earlier = append(earlier, r.Gateway.NewID())
+			}
+			r.Receive("acme", "", webtest.Invoice{Reference: "1", Number: "LATER", Total: c.total}.Text())
+			if c.checkedInTurn {
+				r.Assess()
+			}
+			newID := r.Gateway.NewID
+			r.Gateway.NewID = func() (id uuid.UUID) {
+				id, earlier = earlier[0], earlier[1:]
+				return id
+			}
+			r.Receive("acme", "", webtest.Invoice{Reference: "2", Number: "EARLIER", Total: c.total}.Text())
+			r.Gateway.NewID = newID
+			r.Assess()
+			if c.total == "119.00" {
+				r.decide(accounts.Admin, "release", "", http.StatusOK, "EARLIER")
+			}
+			r.is("statuses", r.One(`select string_agg(concat_ws(' ', status, reasons @> '[{"code": "possible-duplicate"}]'), ', '
+				order by status) from payment`), "blocked t, released f")
 		})
 	}
 }
