@@ -55,7 +55,7 @@ var formCases = map[string][]formCase{
 
 	"/users": {{audit: "user.added", shows: "/welcome?link=", fill: fixed("/users", "person", "dora", "role", "viewer")}},
 	"/users/{person}": {
-		{audit: "user.link", shows: "/welcome?link=", late: anew, fill: fixed(at("users", "p. viewer"), "act", "link")},
+		{audit: "user.link", shows: "/welcome?link=", late: separate, fill: fixed(at("users", "p. viewer"), "act", "link")},
 		{audit: "user.disabled", late: sameState, fill: fixed(at("users", "p. viewer"), "act", "disable")},
 		{audit: "user.role", late: sameState, fill: fixed(at("users", firstUser), "act", "rights", "role", "viewer")},
 	},
@@ -69,7 +69,7 @@ var formCases = map[string][]formCase{
 		r.Receive("acme", "", strings.Replace(billed("A", "RE-1", "119.00"), "UNT+14", "UNT+99", 1))
 		return form("/queue/dismiss", "item", r.item().ID, "count", "1", "until", farFuture)
 	}}},
-	"/queue/retry": {{audit: "queue.retried", late: anew, fill: func(r *formRig) filledForm {
+	"/queue/retry": {{audit: "queue.retried", late: separate, fill: func(r *formRig) filledForm {
 		r.Receive("acme", "", billed("A", "RE-1", "119.00"))
 		r.MustExec(`insert into job_set_aside (job, subject_id, subject, partner_id, error)
 			select 'payment', document_id, 'document', partner_id, 'planted' from document`)
@@ -122,7 +122,7 @@ var formCases = map[string][]formCase{
 	"/messages/{partner}/{message_id}/acknowledge": {{audit: "acknowledgement.sent", fill: func(r *formRig) filledForm {
 		return r.unsentAcknowledgement()
 	}}},
-	"/acknowledgements/resend": {{audit: "effect.resolved", late: anew, fill: func(r *formRig) filledForm {
+	"/acknowledgements/resend": {{audit: "effect.resolved", late: separate, fill: func(r *formRig) filledForm {
 		r.submit(r.unsentAcknowledgement())
 		r.MustExec(fmt.Sprintf(`update effect set state = %d, started_at = now()`, outbox.Unknown))
 		return form("/acknowledgements/resend", "of", "cove", "event", r.One(`select event_id::text from effect`), "why", "it was lost")
@@ -154,8 +154,8 @@ var formCases = map[string][]formCase{
 		{audit: "events.resent", late: sameState, fill: func(r *formRig) filledForm { return r.parked("act", "resend") }},
 	},
 
-	"/retention/preview": {{late: anew, fill: fixed("/retention/preview")}},
-	"/retention/purge":   {{once: "purge_run", late: anew, fill: fixed("/retention/purge", "previewed", "never")}},
+	"/retention/preview": {{late: separate, fill: fixed("/retention/preview")}},
+	"/retention/purge":   {{once: "purge_run", late: separate, fill: fixed("/retention/purge", "previewed", "never")}},
 	"/retention/pause":   {{audit: "retention.paused", fill: fixed("/retention/pause", "why", "an audit")}},
 	"/retention/resume": {{audit: "retention.resumed", fill: func(r *formRig) filledForm {
 		r.submit(form("/retention/pause", "why", "an audit"))
@@ -172,7 +172,7 @@ var formCases = map[string][]formCase{
 		r.submit(r.legalHold())
 		return form("/retention/holds/end", "of", "acme", "key", webtest.KeyOf1, "why", "settled")
 	}}},
-	"/partners/{partner}/retention/preview": {{late: anew, fill: fixed("/partners/bolt/retention/preview", "payloads", "200")}},
+	"/partners/{partner}/retention/preview": {{late: separate, fill: fixed("/partners/bolt/retention/preview", "payloads", "200")}},
 	"/partners/{partner}/retention": {{audit: "partner.changed", fill: func(r *formRig) filledForm {
 		preview := r.submit(form("/partners/bolt/retention/preview", "payloads", "200"))
 		return filledForm{path: "/partners/bolt/retention", values: inputsOf(preview.Body, "confirm")}
@@ -183,7 +183,7 @@ var formCases = map[string][]formCase{
 	destinationPath + "/edit": {{audit: "subscription.applied", fill: func(r *formRig) filledForm {
 		return form(r.webhook()+"/edit", append(webhookFields, "revision", "1", "types", "alert.*")...)
 	}}},
-	destinationPath + "/backfill": {{audit: "subscription.backfilled", late: anew, fill: func(r *formRig) filledForm {
+	destinationPath + "/backfill": {{audit: "subscription.backfilled", late: separate, fill: func(r *formRig) filledForm {
 		return form(r.webhook() + "/backfill")
 	}}},
 	destinationPath + "/remove": {{audit: "subscription.deleted", fill: func(r *formRig) filledForm { return form(r.webhook() + "/remove") }}},
@@ -252,16 +252,16 @@ var formCases = map[string][]formCase{
 		r.setBolt("retention: {payloads: 200d}\n")
 		return r.previewed(form("/partners/bolt/revisions", "restore", "1"))
 	}}},
-	"/partners/{partner}/test": {{late: anew, fill: fixed("/partners/acme/test", "payload", billed("A", "RE-1", "119.00"))}},
-	"/partners/{partner}/preview": {{late: anew, fill: func(r *formRig) filledForm {
+	"/partners/{partner}/test": {{late: separate, fill: fixed("/partners/acme/test", "payload", billed("A", "RE-1", "119.00"))}},
+	"/partners/{partner}/preview": {{late: separate, fill: func(r *formRig) filledForm {
 		r.MustApply(webtest.Buyer)
 		return form("/partners/dune/preview", "document", webtest.BareInvoice("OUT-1", "10.00"))
 	}}},
-	"/partners/{partner}/connection-test": {{audit: "partner.connection_tested", late: anew, fill: func(r *formRig) filledForm {
+	"/partners/{partner}/connection-test": {{audit: "partner.connection_tested", late: separate, fill: func(r *formRig) filledForm {
 		r.MustApply(webtest.Buyer)
 		return form("/partners/dune/connection-test")
 	}}},
-	"/partners/{partner}/test-document": {{once: "outbound_message", late: anew, fill: func(r *formRig) filledForm {
+	"/partners/{partner}/test-document": {{once: "outbound_message", late: separate, fill: func(r *formRig) filledForm {
 		r.MustApply(webtest.Buyer + "stage: testing\nagreed_types: {send: [ORDERS]}\n")
 		return form("/partners/dune/test-document", "type", "ORDERS")
 	}}},

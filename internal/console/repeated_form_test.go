@@ -45,7 +45,7 @@ type lateness int
 const (
 	overtaken lateness = iota // nothing, and it names the colleague
 	sameState                 // it asks for a state, and truthfully reports that state
-	anew                      // each submission is a request of its own
+	separate                  // each submission is a request of its own
 	personal                  // nobody else can submit it
 )
 

@@ -100,7 +100,8 @@ func (r *row) addRefusals(item *Item) {
 	}
 }
 
-// sendersOf groups requests by their address and signer. Signed ones come first, so that no flood of others hides them.
+// sendersOf groups requests by their address and signer. Senders with a signature are listed first, so that
+// many unsigned requests cannot push them beyond maxSenders.
 func sendersOf(requests []request) (senders []api.RefusedSender) {
 	places := map[[2]string]int{}
 	for _, r := range slices.SortedStableFunc(slices.Values(requests), func(a, b request) int { return a.First.Compare(b.First) }) {
