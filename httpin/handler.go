@@ -10,6 +10,7 @@
 package httpin
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -101,7 +102,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		line.Receipt, err = h.receive(r.Context(), d)
 	}
 	if err != nil {
-		line.Request = d.describe(w, r)
+		line.Request = d.describe(w, r, err)
 	}
 	d.close() // release before responding, because the sender may resend at once
 	if err == nil {
@@ -113,6 +114,10 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	line.Took = time.Since(start)
 	h.Metrics.Count(line, h.now())
+	if d.partner != nil && h.Metrics != nil {
+		header := cmp.Or(line.Request.Header, streamHeaderDigest(r)) // describe may have changed the header
+		h.Metrics.Refusals.Answer(d.partner.ID, line.Remote, header, h.now().Add(-line.Took))
+	}
 	line.Write(r.Context(), h.log())
 	if unread {
 		wire.Linger(w, r)

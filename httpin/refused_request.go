@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"crypto/rand"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -36,23 +37,30 @@ func (h *head) Write(p []byte) (int, error) {
 }
 
 // describe returns what identifies the content of a refused request, so that its resend can be recognised. It must be called
-// before the response is sent, and does the same for every partner and sender.
-func (o *opened) describe(w http.ResponseWriter, r *http.Request) refusals.Request {
+// before the response is sent, and does the same for every unauthenticated sender. cause is the reason for the refusal.
+func (o *opened) describe(w http.ResponseWriter, r *http.Request, cause error) refusals.Request {
+	request := refusals.Request{Variant: rand.Text()} // nothing shows that it repeats an earlier request
+	request.Header = streamHeaderDigest(r)
+	delayed := errors.Is(cause, gateway.ErrCrowded) || errors.As(cause, new(*gateway.TooFast))
+	begun := o.head != nil && (len(o.head.bytes) > 0 || !delayed) // a full spool refuses before it reads
 	var sent []byte
 	whole := r.ContentLength == 0
 	switch {
-	case o.head != nil:
+	case begun:
 		sent = o.head.bytes
-	case !whole && r.Header.Get("Expect") == "":
+	case whole:
+	case r.Header.Get("Expect") == "":
+		sent, whole = readRefused(w, r)
+	case delayed && !hasMessageID(r): // the partner is authenticated, and only the content can identify its retry
+		r.Header.Del("Expect") // the read sends 100 Continue, so wire.Linger must expect an upload
 		sent, whole = readRefused(w, r)
 	}
-	request := refusals.Request{Variant: rand.Text()} // nothing shows that it repeats an earlier request
 	if len(sent) >= refusals.StartBytes || int64(len(sent)) == r.ContentLength {
 		request.Variant = fmt.Sprint(r.ContentLength, sha256.Sum256(sent[:min(len(sent), refusals.StartBytes)]))
 	}
 
 	payload, length := sent, r.ContentLength
-	if strings.Contains(strings.ToLower(r.Header.Get("Content-Encoding")), "gzip") && length != 0 {
+	if isGzipped(r) && length != 0 {
 		payload, whole = decompressedStart(sent, whole)
 		length = -1
 	}
@@ -65,8 +73,7 @@ func (o *opened) describe(w http.ResponseWriter, r *http.Request) refusals.Reque
 	}
 	if whole && len(bytes.TrimSpace(payload)) == 0 || o.spooled != nil && o.spooled.Blank {
 		// A monitor names no message. A partner that does so has lost the content, and any payload under that ID is its resend.
-		id, _ := messageID(r.Header)
-		return refusals.Request{HasContent: o.partner != nil && id != "", Variant: request.Variant}
+		return refusals.Request{HasContent: o.partner != nil && hasMessageID(r), Variant: request.Variant}
 	}
 	if whole {
 		request.Digests = refusals.Digests(payload)
@@ -75,6 +82,31 @@ func (o *opened) describe(w http.ResponseWriter, r *http.Request) refusals.Reque
 	request.Start = refusals.StartOf(length, payload[:min(len(payload), maxDigestedBody)])
 	request.HasContent = true
 	return request
+}
+
+func hasMessageID(r *http.Request) bool {
+	id, _ := messageID(r.Header) // an invalid ID is as good as none
+	return id != ""
+}
+
+// streamHeaderDigest identifies a request that waits for 100 Continue, and has neither a length nor a message ID, by its header
+// without the credentials. For any other request, it returns "".
+func streamHeaderDigest(r *http.Request) string {
+	unknownLength := r.ContentLength < 0 || isGzipped(r)
+	if r.Header.Get("Expect") == "" || !unknownLength || hasMessageID(r) {
+		return ""
+	}
+	sum := sha256.New()
+	_ = r.Header.WriteSubset(sum, headersOfAnAttempt) // a hash never fails
+	return fmt.Sprintf("%d %x", r.ContentLength, sum.Sum(nil))
+}
+
+// headersOfAnAttempt can differ between a request and its repeat. Proxies add most of them.
+var headersOfAnAttempt = map[string]bool{"Authorization": true, "Connection": true, "Cookie": true, "Date": true, "Forwarded": true,
+	"Traceparent": true, "X-Amzn-Trace-Id": true, "X-Forwarded-For": true, "X-Request-Id": true}
+
+func isGzipped(r *http.Request) bool {
+	return strings.Contains(strings.ToLower(r.Header.Get("Content-Encoding")), "gzip")
 }
 
 // readRefused reads a body that the gateway has not begun to read: all of a small one, and the start of another.

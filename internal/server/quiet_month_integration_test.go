@@ -70,7 +70,7 @@ func (m *month) invoice(sender string, padding int) string {
 
 func (m *month) boltInvoice(padding int) string { return m.invoice("9520001000027", padding) }
 
-// sendRaw sends a request without its last bytes, or without its body if it waits for 100 Continue, and returns the response.
+// sendRaw sends a request without its last bytes, and returns the final response. With Expect, it sends the body only on request.
 func sendRaw(request *http.Request, omitted int) (*http.Response, error) {
 	var text bytes.Buffer
 	if err := request.Write(&text); err != nil {
@@ -82,8 +82,11 @@ func sendRaw(request *http.Request, omitted int) (*http.Response, error) {
 	}
 	defer conn.Close()
 	sent := text.Bytes()[:text.Len()-omitted]
+	var withheld []byte
 	if request.Header.Get("Expect") != "" {
-		sent = sent[:bytes.Index(sent, []byte("\r\n\r\n"))+4]
+		end := bytes.Index(sent, []byte("\r\n\r\n")) + 4
+		withheld = sent[end:]
+		sent = sent[:end]
 	}
 	if _, err := conn.Write(sent); err != nil {
 		return nil, err
@@ -93,7 +96,14 @@ func sendRaw(request *http.Request, omitted int) (*http.Response, error) {
 			return nil, err
 		}
 	}
-	response, err := http.ReadResponse(bufio.NewReader(conn), request)
+	responses := bufio.NewReader(conn)
+	response, err := http.ReadResponse(responses, request)
+	if err == nil && response.StatusCode == http.StatusContinue {
+		if _, err := conn.Write(withheld); err != nil {
+			return nil, err
+		}
+		response, err = http.ReadResponse(responses, request)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -240,6 +250,12 @@ func TestAQuietMonthOverHTTPLeavesNoRowAndSendsNoEmail(t *testing.T) {
 		"a challenge before 100 Continue": func() {
 			challenged(toBolt(m.boltInvoice(0)), http.StatusCreated, "Expect", "100-continue")
 		},
+		"a challenge of chunks before 100 Continue": func() {
+			challenged(toBolt(m.boltInvoice(0), "Expect", "100-continue").inChunks(), http.StatusCreated)
+		},
+		"a challenge of gzip before 100 Continue": func() {
+			challenged(toBolt(gzipped(m.boltInvoice(0)), "Content-Encoding", "gzip", "Expect", "100-continue"), http.StatusCreated)
+		},
 		"a challenge of a large duplicate": func() {
 			a := toBolt(m.boltInvoice(large))
 			m.try(a.withToken(), http.StatusCreated)
@@ -299,7 +315,25 @@ func TestADeliveryDoesNotEndARefusalOfWhichNothingWasRead(t *testing.T) {
 	m := newMonth(t, "as2")
 	m.try(toBolt(m.boltInvoice(0), "Expect", "100-continue").inChunks(), http.StatusUnauthorized)
 	m.try(toBolt(m.boltInvoice(0)).withToken(), http.StatusCreated)
+	otherProgram := toBolt(m.boltInvoice(0), "Expect", "100-continue", "User-Agent", "other")
+	m.try(otherProgram.inChunks().withToken(), http.StatusCreated)
 	if rows := m.pass("2 minutes"); len(rows) != 1 || rows[0].Problem.Count != 1 {
 		t.Errorf("the rows are %+v", rows)
+	}
+}
+
+func TestAnotherDocumentOfEqualLengthDoesNotEndADelay(t *testing.T) {
+	m := newMonth(t, "as2")
+	m.useUpBoltsRate()
+	delayed := toBolt(m.boltInvoice(0), "Expect", "100-continue").withToken()
+	m.try(delayed, http.StatusServiceUnavailable)
+	m.configureBolt("")
+	m.try(toBolt(m.boltInvoice(0), "Expect", "100-continue").withToken(), http.StatusCreated)
+	if rows := m.pass("2 minutes"); len(rows) != 1 || rows[0].Problem.Count != 1 {
+		t.Errorf("the rows are %+v", rows)
+	}
+	m.try(delayed, http.StatusCreated)
+	if rows := m.pass("2 minutes"); len(rows) != 0 {
+		t.Errorf("after the resend, the rows are %+v", rows)
 	}
 }

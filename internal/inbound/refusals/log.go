@@ -24,6 +24,9 @@ type Log struct {
 	mu      sync.Mutex
 	pending map[quota]map[string]*Refusal // by ID
 	wake    chan struct{}
+
+	challenges []challenge
+	answered   []*Stored // the challenges whose answers are not written yet
 }
 
 // NewLog returns an empty log. journalFull reports whether a partner's daily quota of journalled refusals is used up.
@@ -50,6 +53,9 @@ func (l *Log) Add(r Refusal, request Request) {
 	r.Digests = request.Digests
 	r.Messages = 1
 	r.identify(request.Variant, time.Microsecond)
+	if request.Header != "" && r.isChallenge() {
+		l.awaitAnswer(&r, request.Header)
+	}
 	l.keep(&r)
 }
 
@@ -67,6 +73,10 @@ func (l *Log) keep(r *Refusal) {
 		r.intoDailyCount()
 	}
 	merge(l.pending[q], r)
+	l.requestWrite()
+}
+
+func (l *Log) requestWrite() {
 	select {
 	case l.wake <- struct{}{}:
 	default:
@@ -101,6 +111,8 @@ func (l *Log) Flush(ctx context.Context) (err error) {
 	l.mu.Lock()
 	pending := l.pending
 	l.pending = nil
+	answered := l.answered
+	l.answered = nil
 	l.mu.Unlock()
 	for q, set := range pending {
 		list := slices.Collect(maps.Values(set))
@@ -112,6 +124,14 @@ func (l *Log) Flush(ctx context.Context) (err error) {
 				l.keep(r)
 			}
 		}
+	}
+	if err == nil && answered != nil {
+		err = l.store.saveComparison(ctx, answered)
+	}
+	if err != nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.answered = append(l.answered, answered[:min(len(answered), maxChallenges)]...)
 	}
 	return err
 }

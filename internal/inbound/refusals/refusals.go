@@ -32,6 +32,7 @@ type Request struct {
 	Start      Start
 	Digests    [][]byte // see Digests; nil if the payload was not read
 	Variant    string   // tells apart the payloads without digests that may share a transport ID
+	Header     string   // a digest of the header without its credentials; set only if nothing else identifies the request
 	Journalled bool     // the journal records it, unless the partner's daily quota is used up
 }
 

@@ -65,8 +65,11 @@ var (
 
 // InvitesRetry reports whether the sender is likely to succeed with a retry, without a repair on either side.
 func (r *Refusal) InvitesRetry() bool {
-	return slices.Contains(challenges, r.Reason) || slices.Contains(delays, r.Reason)
+	return r.isChallenge() || slices.Contains(delays, r.Reason)
 }
+
+// isChallenge reports whether the request had no token at all, as opposed to a wrong one.
+func (r *Refusal) isChallenge() bool { return slices.Contains(challenges, r.Reason) }
 
 // delivery is a later delivery that may repeat a refused request.
 type delivery struct {
@@ -111,7 +114,7 @@ func (d *delivery) hasContentOf(r *Stored) bool {
 }
 
 // isRetryOf reports whether d can be the client's own retry of a request of which too little is known for hasContentOf. They
-// must have the same length, or the same start of a document, and must not differ in anything that is known.
+// must have the same start, or be a challenge and its answer, and must not differ in anything that is known.
 func (d *delivery) isRetryOf(r *Stored) bool {
 	prompt := d.Remote == r.Remote && d.Received.Sub(r.Last) < RetryWindow
 	if !prompt || !r.InvitesRetry() || r.Digests != nil {
@@ -124,8 +127,17 @@ func (d *delivery) isRetryOf(r *Stored) bool {
 	case sameStart && r.isSubstantial():
 		return sameLength || isDocumentText(d.start)
 	}
-	// After a busy refusal, the delivery may be the one that was in progress.
-	return sameLength && d.TransportID == r.TransportID && r.Reason != "busy"
+	return d.answersChallenge(r)
+}
+
+// slowUpload is the rate, in bytes per second, that is assumed for the upload of the answer to a challenge.
+const slowUpload = 128 << 10
+
+// answersChallenge reports whether d is the request r again, with credentials. A client that waits for 100 Continue sends no
+// body before a challenge, but answers the challenge at once. After any other refusal, an equal length proves nothing.
+func (d *delivery) answersChallenge(r *Stored) bool {
+	atOnce := d.Received.Sub(r.Last) < challengeWindow+time.Duration(d.Length/slowUpload)*time.Second
+	return r.isChallenge() && atOnce && d.Length == r.Length && d.TransportID == r.TransportID
 }
 
 // One search compares up to maxPages pages of each partner's deliveries, and the next continues from there.
