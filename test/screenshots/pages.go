@@ -42,6 +42,8 @@ var pages = []page{
 	{name: "partner", find: func(context.Context, *gateway) (string, error) { return "/partners/marschland", nil }},
 	{name: "new-partner", path: "/partners/_new"},
 	{name: "sheet", find: func(context.Context, *gateway) (string, error) { return "/partners/marschland/sheet", nil }},
+	{name: "suppliers", path: "/suppliers"},
+	{name: "erp", path: "/erp"},
 	{name: "organisation", path: "/organisation"},
 	{name: "connections", path: "/connections"},
 	{name: "outbox", path: "/outbox"},
