@@ -33,7 +33,7 @@ type ChangeRow struct {
 	Values      []ChangedValue `amounts:"keep"` // empty if they are withheld
 	Omitted     int            // further values
 	Documents   []ChangedDocument
-	Differences []documents.Money // of these documents as a whole
+	Differences []documents.Money // of these documents as a whole; empty unless this change accounts for them
 }
 
 // ChangedValue is the content of a field in the original and in the held document.

@@ -4,7 +4,10 @@ package console
 
 import (
 	"fmt"
+	"html"
 	"net/http"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -74,6 +77,53 @@ func TestChangedCreditNotesAreMarked(t *testing.T) {
 			}
 			r.shows(r.open("/queue"), "!data-number", mark)
 		})
+	}
+}
+
+func TestARowCountsCreditNotesAsSuch(t *testing.T) {
+	t.Parallel()
+	r := newReviewer(t)
+	credited := strings.NewReplacer("BGM+380", "BGM+381").Replace
+	for n := 1; n <= 3; n++ {
+		path := r.drift("", credited(priced(fmt.Sprint(n), n, 25)), credited(priced(fmt.Sprint(n), n, 26)))
+		r.before(r.open(path), `class="compared"`, fmt.Sprintf("<mark>-%d.00", 25*n), fmt.Sprintf("<mark>-%d.00", 26*n), "Credit note")
+	}
+	r.wantSummaries("Line 1: price changed in 3 credit notes")
+	r.drift("", priced("4", 4, 25), priced("4", 4, 26))
+	r.wantSummaries("Line 1: price changed in 1 invoice and 3 credit notes")
+
+	r = newReviewer(t)
+	r.drift("", credited(invoiceFile("1", "20270101", nil)), credited(invoiceFile("2", "20270201", nil)))
+	r.wantSummaries("Due date 1 January → 1 February in 40 credit notes")
+}
+
+func TestAChangeShowsOnlyTheAmountThatItCauses(t *testing.T) {
+	t.Parallel()
+	dated := func(text, due string) string {
+		return strings.NewReplacer("NAD+SU", "DTM+13:"+due+":102'NAD+SU", "UNT+14", "UNT+15").Replace(text)
+	}
+	for _, c := range []struct {
+		morePieces int
+		want       map[string]string // by group
+	}{
+		{0, map[string]string{"Due date changed": "", "Price changed": "+3.00", "Total with tax changed": "+1.00 +2.00"}},
+		{1, map[string]string{"Due date changed": "", "Price changed": "", "Quantity changed": "", "Total with tax changed": "+27.00 +28.00"}},
+	} {
+		r := newReviewer(t)
+		for n := 1; n <= 2; n++ {
+			later := strings.Replace(priced(fmt.Sprint("B", n), n+c.morePieces, 26), fmt.Sprint("P-", n+c.morePieces), fmt.Sprint("P-", n), 1)
+			r.drift("", dated(priced(fmt.Sprint("A", n), n, 25), "20270101"), dated(later, "20270201"))
+		}
+		page := r.open(r.onlyRow().Page).Body
+		for label, want := range c.want {
+			_, group, found := strings.Cut(page, `">`+label)
+			group, _, _ = strings.Cut(html.UnescapeString(group), "</tbody>")
+			amounts := regexp.MustCompile(`\+\d+\.00`).FindAllString(group, -1)
+			slices.Sort(amounts)
+			if got := strings.Join(amounts, " "); !found || got != want {
+				t.Errorf("%d more pieces: %s (found: %t) has the amounts %q, want %q", c.morePieces, label, found, got, want)
+			}
+		}
 	}
 }
 

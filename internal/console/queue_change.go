@@ -25,7 +25,7 @@ func newChanges(table *api.ChangeTable, link func(api.ChangedDocument) string) *
 	if table == nil {
 		return nil
 	}
-	return &changesView{table, slices.ContainsFunc(table.Groups, func(g api.ChangeGroup) bool {
+	return &changesView{table, len(table.Differences) > 0 || slices.ContainsFunc(table.Groups, func(g api.ChangeGroup) bool {
 		return slices.ContainsFunc(g.Rows, func(r api.ChangeRow) bool { return len(r.Differences) > 0 })
 	}), link}
 }

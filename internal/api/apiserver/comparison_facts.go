@@ -24,15 +24,18 @@ func summaryFacts(d *documents.Document) []fact {
 	total := func(key string, n documents.Number) fact {
 		return fact{label: locale.Say(key), needs: withTotals, details: []string{locale.Amount(n, d.Currency)}}
 	}
+	isCredit := documents.IsCreditNote(d.TypeCode)
+	kind := ifChanged("comparison.type", identifiersOnly, cmp.Or(locale.Optional("documents.type."+d.TypeCode), typeName(d)))
+	kind.essential = isCredit
 	summary, t := identity.Summarise(d), &d.Totals
 	return []fact{
 		essential("documents.number", identifiersOnly, d.Number),
-		ifChanged("comparison.type", identifiersOnly, cmp.Or(locale.Optional("documents.type."+d.TypeCode), typeName(d))),
+		kind,
 		ifChanged("queue.change.function", identifiersOnly, functionName(d)),
 		essential("messages.document.issued", identifiersOnly, d.IssueDate),
 		essential("documents.party.supplier", identifiersOnly, cmp.Or(d.Supplier.Name, d.Supplier.ID)),
 		essential("messages.document.order", allValues, d.OrderReference),
-		essential("comparison.total", withTotals, locale.Amount(firstStated(t.TaxInclusive, t.Payable), d.Currency)),
+		essential("comparison.total", withTotals, locale.Amount(model.Signed(isCredit, firstStated(t.TaxInclusive, t.Payable)), d.Currency)),
 		total("documents.step.tax_exclusive", t.TaxExclusive),
 		total("documents.step.tax_total", t.Tax),
 		total("documents.step.allowances", t.Allowances),

@@ -180,11 +180,14 @@ func (c *call) renderChanges(t *changeTable) *api.ChangeTable {
 			if !out.Withheld {
 				row.Values, row.Omitted = changedValues(v.Values), max(len(v.Values)-maxTabledValues, 0)
 			}
+			explained := t.ExplainsAmounts(v)
 			for _, i := range v.Documents {
 				d := t.documents[i]
 				d.Credit = d.Credit && c.who.SeesAmounts()
 				row.Documents = append(row.Documents, d)
-				row.Differences = sum(row.Differences, i)
+				if explained {
+					row.Differences = sum(row.Differences, i)
+				}
 			}
 			row.Differences = slices.DeleteFunc(row.Differences, isZero)
 			group.Rows = append(group.Rows, row)

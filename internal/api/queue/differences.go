@@ -49,6 +49,7 @@ func (rows differenceRows) add(item *Item, d difference.Difference, declined *de
 		row.variants = append(row.variants, v)
 	} else {
 		v.Documents += d.Documents
+		v.Credits += d.Credits
 	}
 	if len(v.numbers) < difference.MaxNumbers && d.Documents == 1 && item.Number != "" {
 		v.numbers = append(v.numbers, compare.Clean(item.Number))
@@ -81,7 +82,7 @@ func (row *differenceRow) describe(s *Search) string {
 	if changes == DescribeDifference(usual.Difference) {
 		changes = locale.Say("changes.unlike", changes)
 	}
-	return locale.Say("queue.row.segments", changes, nameDocuments(all.Class, others.Documents, numbers)) + "; " +
+	return locale.Say("queue.row.segments", changes, nameDocuments(all.Class, others.Documents, others.Credits, numbers)) + "; " +
 		lowered(s.describeRow(usual.Difference))
 }
 
@@ -161,7 +162,7 @@ func SummaryOf(a *dedup.Alert) string {
 		if len(parts) > 0 {
 			changes = lowered(changes)
 		}
-		parts = append(parts, locale.Say("queue.row.segments", changes, nameDocuments(d.Class, first.Documents, first.Numbers)))
+		parts = append(parts, locale.Say("queue.row.segments", changes, nameDocuments(d.Class, first.Documents, first.Credits, first.Numbers)))
 		shares = shares[n:]
 	}
 	if len(parts) > maxDescribed {
@@ -171,14 +172,21 @@ func SummaryOf(a *dedup.Alert) string {
 }
 
 // nameDocuments lists the numbers of n documents if they are few and known, and otherwise counts the documents.
-func nameDocuments(class string, n int, numbers []string) string {
+// credits is the number of credit notes among them.
+func nameDocuments(class string, n, credits int, numbers []string) string {
 	if n <= difference.MaxNumbers && len(numbers) == n && !slices.Contains(numbers, "") {
 		return strings.Join(numbers, ", ")
 	}
 	if locale.Optional("queue.row.class."+class+".one") == "" {
 		class = "generic"
 	}
-	return locale.Count("queue.row.class."+class, n)
+	switch {
+	case credits == 0 || class == "generic":
+		return locale.Count("queue.row.class."+class, n)
+	case credits == n:
+		return locale.Count("queue.row.credit_notes", n)
+	}
+	return locale.Say("queue.row.and", locale.Count("queue.row.class."+class, n-credits), locale.Count("queue.row.credit_notes", credits))
 }
 
 // lowered undoes the capital at the start of a description. Tags and abbreviations keep their case.
@@ -208,7 +216,7 @@ func doubtsOf(a *dedup.Alert) (doubts []string) {
 
 // describeRow words a difference that several documents have.
 func (s *Search) describeRow(d difference.Difference) string {
-	documents := nameDocuments(d.Class, d.Documents, nil)
+	documents := nameDocuments(d.Class, d.Documents, d.Credits, nil)
 	only := func(kind compare.Kind) bool {
 		return d.Fields != nil && !d.More && !slices.ContainsFunc(d.Fields, func(f difference.Field) bool { return f.Kind != kind })
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // Difference is the whole difference of some documents from their originals. Without a Digest, it is not known to be
@@ -21,6 +22,7 @@ type Difference struct {
 	Number    string `json:"number,omitempty"`  // that the documents of several suppliers share
 	Class     string `json:"class,omitempty"`   // empty if their type is not mapped
 	Documents int    `json:"documents"`
+	Credits   int    `json:"credits,omitempty"` // how many of them are credit notes
 
 	// Fields is set if the documents were compared by segment, except by release 0.8. More says that it omits some changes.
 	Fields []Field `json:"fields,omitempty"`
@@ -49,7 +51,7 @@ func (d Difference) Compared() bool { return d.changes != nil }
 
 // Unshared returns d for an alert that needs a review of its own.
 func (d Difference) Unshared() Difference {
-	return Difference{Class: d.Class, Documents: d.Documents, Shares: d.Shares}
+	return Difference{Class: d.Class, Documents: d.Documents, Credits: d.Credits, Shares: d.Shares}
 }
 
 // Merge returns the difference of the documents of d and other, which must have the same Key. It has only the values
@@ -57,6 +59,7 @@ func (d Difference) Unshared() Difference {
 func (d Difference) Merge(other Difference) Difference {
 	merged := d
 	merged.Documents += other.Documents
+	merged.Credits += other.Credits
 	merged.Shares, merged.changes = nil, nil
 	if d.Digest == other.Digest {
 		return merged
@@ -127,6 +130,14 @@ func OfDuplicate(partner, class string, changes []compare.Change) Difference {
 // OfSharedNumber returns the difference of a document from an equal one that may be another supplier's.
 func OfSharedNumber(class, number string) Difference {
 	return Difference{Words: string(compare.Party), Digest: digest([]string{number}), Number: compare.Clean(number), Class: class, Documents: 1}
+}
+
+// WithType returns the difference of one document, given that document's type code (UNTDID 1001).
+func (d Difference) WithType(typeCode string) Difference {
+	if d.Class == msgtype.Invoice && msgtype.EffectOf(typeCode) == msgtype.Credit {
+		d.Credits = 1
+	}
+	return d
 }
 
 func digest(values []string) string {

@@ -56,6 +56,17 @@ func (f Field) changesTotals() bool {
 		compare.Package}, f.Facet)
 }
 
+// setsAmount reports whether a change of the field can by itself account for another amount owed.
+func (f Field) setsAmount() bool {
+	return f.changesTotals() && f.Facet != compare.Package ||
+		slices.Contains([]compare.Facet{compare.Currency, compare.Document, WholeDocument, Unlisted}, f.Facet)
+}
+
+// mayAffectAmount also covers the stated amounts that are not calculated from others, such as a prepayment.
+func (f Field) mayAffectAmount() bool {
+	return f.setsAmount() || f.Facet == compare.Amount && !f.isTotal()
+}
+
 // derivedSegments hold line amounts, tax amounts and sums. Any other amount, such as a cash discount, is a term of its own.
 var derivedSegments = []string{
 	"MOA+203", "MOA+66", "MOA+38", "MOA+128", "AMT*1", // of a line
@@ -120,6 +131,7 @@ func ofMessage(m *compare.MessageResult, complete bool) (d Difference) {
 	if class := msgtype.ClassOfType(m.Type); class != nil {
 		d.Class = class.Name
 	}
+	d = d.WithType(typeCodeOf(m))
 	if m.Kind != compare.Changed {
 		d.changes = []change{{field: Field{Kind: m.Kind, Facet: WholeDocument}, id: string(m.Kind)}}
 		return d
@@ -171,6 +183,31 @@ func ofMessage(m *compare.MessageResult, complete bool) (d Difference) {
 	}
 	d.finish()
 	return d
+}
+
+// typeCodeOf returns the type code (UNTDID 1001) of the later version of an invoice, or "" if the comparison does not show it.
+func typeCodeOf(m *compare.MessageResult) string {
+	for _, row := range m.Rows {
+		s := row.B
+		if s == nil || len(s.Values) == 0 {
+			continue
+		}
+		first := s.Values[0].Text
+		switch {
+		case s.Tag == "BGM", strings.HasSuffix(s.Tag, "InvoiceTypeCode"), strings.HasSuffix(s.Tag, "ExchangedDocument/TypeCode"):
+			return first
+		case s.Tag == "BIG":
+			if i := slices.IndexFunc(s.Values, func(v compare.Value) bool { return v.Element == 7 }); i >= 0 {
+				return msgtype.TypeOfX12(s.Values[i].Text)
+			}
+		case strings.HasSuffix(s.Tag, "DatiGeneraliDocumento/TipoDocumento") && (first == "TD04" || first == "TD08"):
+			return "381"
+		}
+	}
+	if t := msgtype.Lookup(m.Type); t != nil {
+		return t.TypeCode
+	}
+	return ""
 }
 
 // shapeOf marks the changes that follow from others, and returns a digest of the fields of the others.

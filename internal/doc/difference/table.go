@@ -30,6 +30,8 @@ type Value struct{ Line, Package, Before, After string }
 // Table groups many documents by the fields in which they differ from their originals. The zero value is empty.
 type Table struct {
 	numbers  []string
+	credits  []int      // for each document, 1 if it is a credit note
+	causes   []int      // for each document, the number of changed fields that may affect its amount
 	shared   Difference // not known once two documents differ in other fields
 	class    string
 	compared bool // some document was compared by segment
@@ -61,7 +63,8 @@ type Variant struct {
 type Share struct {
 	Field     Field    `json:"field"`
 	Documents int      `json:"documents"`
-	Numbers   []string `json:"numbers"` // of the first MaxNumbers documents
+	Credits   int      `json:"credits,omitempty"` // how many of them are credit notes
+	Numbers   []string `json:"numbers"`           // of the first MaxNumbers documents
 	Unlike    bool     `json:"unlike,omitempty"`
 }
 
@@ -98,10 +101,24 @@ func (t *Table) Add(number string, d Difference) {
 		}
 		byField[id] = append(byField[id], c)
 	}
+	causes := 0
 	for _, id := range ids {
 		t.addField(id, byField[id])
+		if byField[id][0].field.mayAffectAmount() {
+			causes++
+		}
 	}
 	t.numbers = append(t.numbers, number)
+	t.credits = append(t.credits, d.Credits)
+	t.causes = append(t.causes, causes)
+}
+
+// ExplainsAmounts reports whether the change of v accounts for the whole difference in the amounts that its documents ask for.
+// It does if the field is the total, or if it is the only changed field from which each total follows.
+func (t *Table) ExplainsAmounts(v Variant) bool {
+	isWholeAmount := v.field.isTotal() && (v.field.Facet == compare.Total || v.field.Facet == compare.Due)
+	hasOtherCause := func(document int) bool { return t.causes[document] > 1 }
+	return isWholeAmount || v.field.setsAmount() && !slices.ContainsFunc(v.Documents, hasOtherCause)
 }
 
 // addField adds the changes of one field in the next document.
@@ -178,12 +195,19 @@ func (t *Table) Difference() Difference {
 		return d
 	}
 	d.Class, d.Documents = t.class, len(t.numbers)
+	d.Credits = 0
+	for _, credit := range t.credits {
+		d.Credits += credit
+	}
 	for _, g := range t.Groups() {
 		if g.Follows || len(d.Shares) == maxFields {
 			break
 		}
 		share := Share{Field: g.Field, Documents: g.Documents, Unlike: g.Unlike}
 		for _, v := range g.Variants {
+			for _, i := range v.Documents {
+				share.Credits += t.credits[i]
+			}
 			for _, i := range v.Documents[:min(len(v.Documents), MaxNumbers-len(share.Numbers))] {
 				share.Numbers = append(share.Numbers, short(t.numbers[i]))
 			}

@@ -42,7 +42,7 @@ type HeldMessage struct {
 // differenceOf returns the difference of a held message from its live original, if other messages may share it.
 func (m *matcher) differenceOf(x *message, e *posting.Evidence, d *posting.Decision) difference.Difference {
 	if d.Review.Suspicion == identity.SharedNumber {
-		return difference.OfSharedNumber(x.class().Name, x.facts.Number)
+		return difference.OfSharedNumber(x.class().Name, x.facts.Number).WithType(x.facts.TypeCode)
 	}
 	for _, c := range e.Candidates {
 		switch {
@@ -50,7 +50,7 @@ func (m *matcher) differenceOf(x *message, e *posting.Evidence, d *posting.Decis
 		case d.Review.Suspicion == identity.Changed:
 			return m.segments[comparedPair{x.ref, c.ID}]
 		case d.Review.Suspicion == identity.Duplicate && c.Scope == identity.OtherPartner:
-			return difference.OfDuplicate(c.Partner, x.class().Name, c.Result.Changes)
+			return difference.OfDuplicate(c.Partner, x.class().Name, c.Result.Changes).WithType(x.facts.TypeCode)
 		}
 	}
 	return difference.Difference{}

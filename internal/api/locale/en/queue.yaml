@@ -90,6 +90,9 @@ queue.row.class.order_response.one: 1 order response
 queue.row.class.order_response.other: "{0} order responses"
 queue.row.class.generic.one: 1 document
 queue.row.class.generic.other: "{0} documents"
+queue.row.credit_notes.one: 1 credit note
+queue.row.credit_notes.other: "{0} credit notes"
+queue.row.and: "{0} and {1}"
 queue.row.added: "{0} to {1}"
 queue.row.removed: "{0} from {1}"
 queue.row.segments: "{0} in {1}"
