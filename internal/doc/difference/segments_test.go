@@ -167,3 +167,22 @@ func TestOnlyLineAmountsTaxesAndSumsFollowFromAPrice(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTypeOfAnInvoiceIsReadInEachSyntax(t *testing.T) {
+	for _, c := range []struct {
+		messageType, tag string
+		element          uint16
+		code, want       string
+	}{
+		{"INVOIC", "BGM", 1, "381", "381"},
+		{"810", "BIG", 7, "CR", "381"},
+		{"810", "BIG", 7, "DI", "380"},
+		{"UBL-CREDITNOTE", "ID", 1, "7", "381"},
+		{"FATTURAPA", "DatiGenerali/DatiGeneraliDocumento/TipoDocumento", 1, "TD04", "381"},
+	} {
+		s := &compare.Segment{Tag: c.tag, Values: []compare.Value{{Element: c.element, Text: c.code}}}
+		if got := typeCodeOf(&compare.MessageResult{Type: c.messageType, Rows: []compare.Row{{B: s}}}); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}

@@ -21,6 +21,7 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/format/xmldoc"
 )
 
@@ -278,6 +279,19 @@ func TestChangesAreClassified(t *testing.T) {
 	a, b := read(t, text), read(t, strings.Replace(text, "T09:15", "T10:15", 1))
 	if r := compare.Diff(a.side, b.side, compare.Names{}); r.Class != compare.Envelope || a.ic.ContentSHA256 != b.ic.ContentSHA256 {
 		t.Errorf("a new creation time: %s", asJSON(t, r))
+	}
+}
+
+func TestAChangedCreditNoteCountsAsOne(t *testing.T) {
+	t.Parallel()
+	for _, file := range []string{"invoice", "cii"} {
+		for typeCode, want := range map[string]int{">380<": 0, ">381<": 1} {
+			a := read(t, sample(t, file, ">380<", typeCode))
+			b := read(t, sample(t, file, ">380<", typeCode, "DE02120300000000202051", "DE02500105170137075030"))
+			if got := difference.OfSegments(compare.Diff(a.side, b.side, compare.Names{})).Credits; got != want {
+				t.Errorf("%s %s: %d credit notes, want %d", file, typeCode, got, want)
+			}
+		}
 	}
 }
 
