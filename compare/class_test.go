@@ -24,7 +24,7 @@ func TestClasses(t *testing.T) {
 	}{
 		{"the same bytes differ in nothing", nil, told{"", compare.Info, "no difference"}},
 		{"an amount changed", []string{"MOA+77:1670.76", "MOA+77:1770.72", "MOA+9:1670.76", "MOA+9:1770.72", "PRI+AAA:10.00", "PRI+AAA:18.40", "MOA+203:100.00", "MOA+203:184.00"},
-			told{compare.Business, compare.Critical, "total 1 670.76 → 1 770.72 EUR, 1 price"}},
+			told{compare.Business, compare.Critical, "total 1 670.76 → 1 770.72 EUR, 1 price changed"}},
 		{"due alone changed", []string{"MOA+9:1670.76", "MOA+9:1600"},
 			told{compare.Business, compare.Critical, "due 1 670.76 → 1 600 EUR"}},
 		{"the bank account changed", []string{"DE89370400440532013000", "GB29NWBK60161331926819"},
@@ -44,11 +44,11 @@ func TestClasses(t *testing.T) {
 		{"a payee appeared", []string{"NAD+BY+", "NAD+RE+9520001000058::9++Quick Money Ltd'NAD+BY+", "UNT+42", "UNT+43"},
 			told{compare.Business, compare.Critical, "payee added Quick Money Ltd"}},
 		{"the seller is no payee where one is named", []string{"Talquist Werke GmbH+Hafen", "Talquist Works+Hafen"},
-			told{compare.Business, compare.High, "1 party"}},
+			told{compare.Business, compare.High, "1 party changed"}},
 		{"a quantity and a price changed", []string{"QTY+47:10:PCE", "QTY+47:11:PCE", "PRI+AAA:4.52", "PRI+AAA:4.53"},
-			told{compare.Business, compare.Critical, "1 price, line 1: quantity 10 → 11"}},
+			told{compare.Business, compare.Critical, "1 price changed, line 1: quantity 10 → 11"}},
 		{"the tax rate changed", []string{"TAX+7+VAT+++:::19+S'\nUNS", "TAX+7+VAT+++:::7+S'\nUNS"},
-			told{compare.Business, compare.Critical, "1 tax"}},
+			told{compare.Business, compare.Critical, "1 tax changed"}},
 		{"the currency changed", []string{"CUX+2:EUR", "CUX+2:USD"},
 			told{compare.Business, compare.Critical, "currency EUR → USD"}},
 		{"total and currency changed", []string{"CUX+2:EUR", "CUX+2:USD", "MOA+77:1670.76", "MOA+77:1000000"},
@@ -58,9 +58,9 @@ func TestClasses(t *testing.T) {
 		{"a replacement is high only", []string{"RG-900+9", "RG-900+5"},
 			told{compare.Business, compare.High, "function 9 → 5"}},
 		{"a date and a reference changed", []string{"DTM+35:20261125", "DTM+35:20261126", "RFF+ON:BE-55012", "RFF+ON:BE-55013"},
-			told{compare.Business, compare.High, "date 2026-11-25 → 2026-11-26, 1 reference"}},
+			told{compare.Business, compare.High, "date 2026-11-25 → 2026-11-26, 1 reference changed"}},
 		{"a text changed", []string{"Danke f?'r", "Dank f?'r"},
-			told{compare.Business, compare.High, "1 other segment"}},
+			told{compare.Business, compare.High, "1 other segment changed"}},
 		{"a section separator taken out is no envelope", []string{"UNS+S'\n", ""},
 			told{compare.Business, compare.High, "UNS+S removed"}},
 		{"an amount written differently is formatting", []string{"MOA+77:1670.76", "MOA+77:1670.760"},
@@ -68,7 +68,7 @@ func TestClasses(t *testing.T) {
 		{"a leading zero changes an identifier", []string{"NAD+PE+9520001000034", "NAD+PE+09520001000034"},
 			told{compare.Business, compare.Critical, "payee details"}},
 		{"an IBAN in its printed form is not another account", []string{"DE89370400440532013000", "DE89 3704 0044 0532 0130 00"},
-			told{compare.Business, compare.High, "1 other segment"}},
+			told{compare.Business, compare.High, "1 other segment changed"}},
 		{"a copy is envelope", []string{"RG-900+9", "RG-900+7"},
 			told{compare.Envelope, compare.Low, "envelope only: copy indicator 9 → 7"}},
 		{"a message time on the same day is envelope", []string{"DTM+137:20261127:102", "DTM+137:202611271405:203"},
@@ -201,7 +201,7 @@ func TestManyMessages(t *testing.T) {
 	t.Run("2 of 40 differ", func(t *testing.T) {
 		b := write(map[int][2]string{3: {"3000.00", "3001.00"}, 9: {"10.00", "11.00"}}, 0)
 		r := compare.Diff(parse(t, a), parse(t, b), compare.Names{})
-		want := told{compare.Business, compare.Critical, "2 of 40 messages: RG-3 total 3 000.00 → 3 001.00 EUR; RG-9 1 price"}
+		want := told{compare.Business, compare.Critical, "2 of 40 messages: RG-3 total 3 000.00 → 3 001.00 EUR; RG-9 1 price changed"}
 		if d := cmp.Diff(want, tell(r)); d != "" {
 			t.Fatal(d)
 		}

@@ -45,10 +45,10 @@ func TestChanges(t *testing.T) {
 			"1 line moved",
 			[]string{"moved line line 1 LIN"}},
 		{"another item under the same number", "invoic.edi", []string{"9520000001025:EN", "9520000001056:EN"},
-			"1 item",
+			"1 item changed",
 			[]string{"changed item line 2 LIN 9520000001025 → 9520000001056"}},
 		{"a price of an added unit basis is one price", "invoic.edi", []string{"PRI+AAA:4.52", "PRI+AAA:452::NTP:100"},
-			"1 price",
+			"1 price changed",
 			[]string{"changed price line 2 PRI 4.52 → 452", "changed price line 2 PRI  → NTP", "changed price line 2 PRI  → 100"}},
 		{"a party group that was taken out", "invoic.edi",
 			[]string{"NAD+SU+9520001000010::9++Talquist Werke GmbH+Hafenstr. 1+Kiel++24103+DE'\nFII+RB+DE89370400440532013000:Talquist Werke GmbH+COBADEFFXXX'\nRFF+VA:DE123456789'\n", "", "UNT+42", "UNT+39"},
@@ -58,7 +58,7 @@ func TestChanges(t *testing.T) {
 			"RFF+ON added",
 			[]string{"added reference RFF RFF+ON:BE-1", "changed control UNT 42 → 43"}},
 		{"a message with another syntax version of its type", "invoic.edi", []string{"D:96A:UN", "D:01B:UN"},
-			"1 other segment",
+			"1 other segment changed",
 			[]string{"changed other UNH 96A → 01B"}},
 		{"a despatched quantity in a package", "desadv.edi", []string{"QTY+12:100:PCE'\nCPS", "QTY+12:90:PCE'\nCPS"},
 			"line 2: quantity 100 → 90",
@@ -95,7 +95,7 @@ func TestX12(t *testing.T) {
 		{"who money is remitted to", []string{"HARBOR BANK", "QUICK BANK"},
 			told{compare.Business, compare.Critical, "payee HARBOR BANK → QUICK BANK"}},
 		{"a charge and a price", []string{"SAC*C*D240***350", "SAC*C*D240***450", "EA*4.00", "EA*4.10"},
-			told{compare.Business, compare.Critical, "1 price, 1 allowance or charge"}},
+			told{compare.Business, compare.Critical, "1 price changed, 1 allowance or charge changed"}},
 		{"a line put in front", []string{"IT1*2*", "IT1*3*1*EA*1.00**VN*TQ-300~\nIT1*2*", "CTT*2", "CTT*3", "SE*15", "SE*16"},
 			told{compare.Business, compare.Critical, "1 line added"}},
 		{"another invoice", []string{"INV-34", "INV-35"},
@@ -221,7 +221,7 @@ func TestLargeInvoices(t *testing.T) {
 			return strings.NewReplacer("10.00", "11.00", "100.00", "110.00").Replace(s)
 		}))
 		r := compare.Diff(parse(t, lines(6_000, nil)), b, compare.Names{})
-		if r.Words() != "6000 prices, 6000 amounts" || r.Counts.ChangesLeftOut != 2_000 || len(r.Messages[0].Changes) != 10_000 {
+		if r.Words() != "6000 prices changed, 6000 amounts changed" || r.Counts.ChangesLeftOut != 2_000 || len(r.Messages[0].Changes) != 10_000 {
 			t.Fatalf("%s %+v", r.Words(), r.Counts)
 		}
 	})

@@ -94,7 +94,7 @@ func FieldWords(changes []Change) string {
 }
 
 // VersionWords summarises the changed fields of two versions of a document in the style of a segment comparison, such
-// as "total 1 670.76 → 1 770.72 EUR, 2 prices". Like FieldWords, it shows no account number.
+// as "total 1 670.76 → 1 770.72 EUR, 2 prices changed". Like FieldWords, it shows no account number.
 func VersionWords(changes []Change, currencyBefore, currencyAfter string) string {
 	var total, due *moneyChange
 	var fields []Change

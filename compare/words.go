@@ -305,7 +305,7 @@ func (t *tally) words() string {
 	if t.currency != (textChange{}) {
 		say(t.currency.words("currency"))
 	} else if t.counts[Currency] > 0 {
-		say(plural(t.counts[Currency], "currency", "currencies"))
+		say(plural(t.counts[Currency], "currency", "currencies")+" changed")
 	}
 	t.say(&parts, Price, Quantity, Tax, Allowance, Date)
 	sayWhole(&parts, t.lines, "line", "lines")
@@ -340,7 +340,7 @@ func (t *tally) say(parts *[]string, facets ...Facet) {
 		case f == Date && n == 1 && t.date != (textChange{}):
 			*parts = append(*parts, t.date.words("date"))
 		case n > 0:
-			*parts = append(*parts, plural(n, nouns[f][0], nouns[f][1]))
+			*parts = append(*parts, plural(n, nouns[f][0], nouns[f][1])+" changed")
 		}
 	}
 }

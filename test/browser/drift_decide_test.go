@@ -212,7 +212,7 @@ func TestDriftFromTheAlertMail(t *testing.T) {
 
 	b.open(regexp.MustCompile(`http://\S+`).FindString(mail))
 	b.submit("main form", "person", "dora", "password", password)
-	b.sees("2 536.60 → 2 622.28 EUR, 1 price", "The new copy is held")
+	b.sees("2 536.60 → 2 622.28 EUR, 1 price changed", "The new copy is held")
 	b.click("[value=reject_and_notify]")
 	b.sees("No subscription forwards the rejection")
 	purchasing, notices := driftMailbox(t)
