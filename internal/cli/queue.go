@@ -54,7 +54,7 @@ func (c *queueList) Run(a *app) error {
 			item.Number = locale.Count("queue.members", p.Count)
 			if item.Group != nil {
 				item.Number = locale.Count("cause.interchanges", p.Count)
-			} else if p.Partners == p.Count {
+			} else if p.Partners > 1 && p.Partners == p.Count {
 				item.Number = locale.Count("queue.partners", p.Count)
 			}
 			totals := api.DriftCause{First: p.First, Last: p.Last, Amounts: p.Amounts, Partial: p.Partial}

@@ -159,6 +159,8 @@ func (l *commandList) addForSend(item api.QueueItem) {
 		actions = []string{"release", "cancel"}
 	case outbound.Rejected:
 		actions = []string{"reissue", "close"}
+	case "order_rejected": // the order has arrived, so sending it again changes nothing
+		actions = []string{"close"}
 	case "set_aside":
 		actions = []string{"resend", "cancel"}
 	}

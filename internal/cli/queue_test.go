@@ -157,6 +157,14 @@ func TestEveryKindOfQueueItemHasCommandsThatParse(t *testing.T) {
 	}
 }
 
+func TestARejectedOrderIsClosedAndNotResent(t *testing.T) {
+	t.Parallel()
+	got := commandsFor(api.QueueItem{ID: "1", Kind: api.QueueSend, Cause: "order_rejected"})
+	if want := []string{"edigw outbound messages show 1", "edigw outbound messages close 1 --note TEXT"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestItemsAboutAServiceSuggestItsOwnCommands(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ kind, cause, want string }{
