@@ -55,7 +55,13 @@ func (v *visit) overtaking(noEffect bool) string {
 			did += " (" + wordOf("drift.decision", d.Decision) + ")"
 		}
 		text := say("form.overtaken", e.Who, did, e.At.Format(time.DateTime))
-		if note := cmp.Or(d.Note, d.Reason); note != "" && v.who.SeesAmounts() { // a note may state an amount
+		note := d.Note
+		if reason := locale.Optional("drift.reason." + d.Reason); reason != "" {
+			text += " " + say("form.overtaken.reason", reason)
+		} else { // some actions take their reason as free text
+			note = cmp.Or(d.Note, d.Reason)
+		}
+		if note != "" && v.who.SeesAmounts() { // a note may state an amount
 			text += " " + say("form.overtaken.note", note)
 		}
 		return text

@@ -71,6 +71,9 @@ func (p problemView) Causes() (causes []api.Diagnosis) {
 		return p.Row.Diagnoses
 	}
 	for _, d := range p.Row.Diagnoses {
+		if repeatsNextStep := p.Row.Problem.Resume != "" || d.Cause == "resumed"; repeatsNextStep {
+			d.Remedy = ""
+		}
 		if d.Signer = ""; !slices.ContainsFunc(causes, func(c api.Diagnosis) bool { return c.Cause == d.Cause && c.From == d.From }) {
 			causes = append(causes, d)
 		}

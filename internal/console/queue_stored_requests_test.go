@@ -68,6 +68,7 @@ func TestTheRowOfAPauseListsItsRequestsAndResumesThePartner(t *testing.T) {
 		t.Error("the queue has an empty column of amounts")
 	}
 	page := r.open(r.wantQueue(accounts.Viewer, "?causes=grouped", "failure")[0].Page)
+	r.shows(page, `id="remedy"`, "!<dt>"+say("failures.remedy"))
 	r.shows(page, "192.0.2.7", "http:north:<b>1", say("queue.requests.resend"), resume)
 	if strings.Contains(page.Body, "<b>1") {
 		t.Error("the message ID is not escaped")

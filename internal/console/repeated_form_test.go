@@ -23,6 +23,7 @@ import (
 
 	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/partners"
 )
@@ -264,6 +265,9 @@ func (c formCase) run(r *formRig, pattern string) {
 	namesFirstUser := strings.Contains(result, firstUser+" has ")
 	if c.late == overtaken && (claimsSuccess || !namesFirstUser || effects() != want) || a.Status >= http.StatusBadRequest && !namesFirstUser {
 		t.Errorf("the late submission has status %d, and %d more effects: %.600s", a.Status, effects()-want, result)
+	}
+	if reason := f.values.Get("reason"); locale.Optional("drift.reason."+reason) != "" && strings.Contains(result, "“"+reason+"”") {
+		t.Errorf("the notice quotes the code of the reason: %.600s", result)
 	}
 	r.nothingFailed()
 }

@@ -1,6 +1,7 @@
 # What all forms say about a repeated or late submission.
 form.unfinished: This form has already been submitted, and its result is not known yet. It was not carried out again. Open the page again to see whether it has taken effect.
 form.overtaken: "{0} has {1} since you opened the page, at {2} UTC."
+form.overtaken.reason: "Reason: {0}."
 form.overtaken.note: "Note: “{0}”"
 form.nothing_left: Nothing was changed, because the items have left the queue.
 go_live.lapsed: The request by {1} to take {0} live has lapsed, because the partner's settings have changed. Request it again.
