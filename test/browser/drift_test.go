@@ -61,7 +61,7 @@ func driftTour(t *testing.T) {
 	invoice := s.driftNewest()
 	s.send("muster-kaffee", sample(t, "invoice.edi", "20940", "20877", "20261227", "20261211"), http.StatusCreated)
 	document := s.driftNewest()
-	b.awaits("Total 2 536.60 → 2 622.28 EUR, 1 price")
+	b.awaits("Total 2 536.60 → 2 622.28 EUR, 1 price changed")
 	b.open("/drift")
 	b.look("drift-list")
 	b.keepsWhole("88120", narrow)
@@ -73,7 +73,7 @@ func driftTour(t *testing.T) {
 	b.lacks(hostile)
 	b.follow(`tbody a[href^="` + invoice + `"]`)
 	b.sees("Invoice RE-20931: total", "received a rejection", "Line 2 (differs) Espresso beans", "Received 2 times", "exact retry", "Not signed", "Keep the original · Already processed")
-	if got := b.text(".compared td:last-child mark"); got != "2 622.28 EUR 2 203.60 EUR 418.68 EUR at 21.90 525.60 EUR 418.68 EUR of 2 203.60 EUR" {
+	if got := b.text(".compared td:last-child mark"); got != "2 622.28 EUR 2 203.60 EUR 418.68 EUR at 21.90 EUR 525.60 EUR 418.68 EUR of 2 203.60 EUR" {
 		t.Errorf("marked as new: %s", got)
 	}
 	b.lacks("PRI+AAA")

@@ -111,16 +111,17 @@ func (b *browser) findBrokenWords(name string) {
 	}
 }
 
-// brokenWords finds the words and account numbers that take two lines. It ignores source text, and anything that is longer
-// than an IBAN can be, such as a digest or a URL.
+// brokenWords finds the words, document numbers and account numbers that take two lines. It ignores source text, and anything
+// that is longer than an IBAN can be, such as a digest or a URL.
 const brokenWords = `() => {
 	const found = [], texts = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT), range = new Range();
 	for (let text; text = texts.nextNode();) {
 		if (text.parentElement.closest("pre, textarea, .raw, .unseen") || !text.parentElement.checkVisibility()) continue;
 		range.selectNodeContents(text);
 		if (range.getClientRects().length < 2) continue;
+		const words = text.parentElement.closest("code") ? /[\p{Script=Latin}\d]+/gu : /(?<![\w-])[A-Z]{1,4}-\d{1,12}(?![\w-])|[\p{Script=Latin}\d]+/gu;
 		for (const run of text.data.matchAll(/\S+/g)) {
-			for (const word of run[0].length > 34 ? [] : run[0].matchAll(/[\p{Script=Latin}\d]+/gu)) {
+			for (const word of run[0].length > 34 ? [] : run[0].matchAll(words)) {
 				range.setStart(text, run.index + word.index);
 				range.setEnd(text, run.index + word.index + word[0].length);
 				if (new Set([...range.getClientRects()].map((r) => r.top)).size > 1) found.push(word[0] + " in " + text.parentElement.outerHTML.slice(0, 200));

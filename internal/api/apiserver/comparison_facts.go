@@ -149,7 +149,11 @@ func lineFact(d *documents.Document, i int) fact {
 		return fact{}
 	}
 	l := &d.Lines[i]
-	price, sscc := locale.Amount(l.Price, ""), ""
+	priceCurrency := d.Currency
+	if l.Detail != nil {
+		priceCurrency = cmp.Or(l.Detail.PriceCurrency, d.Currency)
+	}
+	price, sscc := locale.Amount(l.Price, priceCurrency), ""
 	if basis := quantityOf(l.PriceBasis, ""); basis != "" && basis != "1" {
 		price = joined(" / ", price, basis)
 	}

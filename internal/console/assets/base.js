@@ -13,7 +13,23 @@
     zone.textContent = "UTC" + (ahead ? (ahead < 0 ? "−" : "+") + Math.floor(minutes / 60) : "") + (minutes % 60 ? ":" + (minutes % 60) : "");
     e.replaceChildren(("clock" in e.dataset ? local.slice(11, 16) : local.slice(0, 19)) + " ", zone);
   }
+  // A browser breaks a line after any hyphen. That must not split a document number, date, message type or flag.
+  const hyphenated = /((?<![\w-])(?=[\w-]{3,24}(?![\w-]))(?:--|(?=[\w-]*\d)\w+-|[A-Z]+-(?=[A-Z]{2}))[\w-]+)/;
+  function keepWhole(root) {
+    const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT), texts = [];
+    for (let node; (node = walker.nextNode());) {
+      if (node instanceof Text && hyphenated.test(node.data) && !node.parentElement?.closest("pre, code, textarea, select, svg, time, .raw, .whole")) texts.push(node);
+    }
+    for (const text of texts) {
+      const pieces = document.createElement("bdi"); // one element, so that a flex container gets no further items
+      text.data.split(hyphenated).forEach((piece, i) => {
+        pieces.append(i % 2 ? Object.assign(document.createElement("bdi"), { className: "whole", textContent: piece }) : piece);
+      });
+      text.replaceWith(pieces);
+    }
+  }
   function enhance(root) {
+    keepWhole(root.querySelector("main") ?? root);
     all("time[datetime$=Z]", root).forEach(localise);
     for (const e of all("[data-scripted]", root)) e.hidden = false;
   }
