@@ -36,15 +36,42 @@ func TestChangelogListsTheTestedReleases(t *testing.T) {
 	}
 }
 
+// sourceVersion returns the manual's name for the version of this source, such as "0.10 (unreleased)".
+func sourceVersion() string {
+	if next, unreleased := strings.CutSuffix(version.Number, "-dev"); unreleased {
+		return next + " (unreleased)"
+	}
+	return version.Number
+}
+
 func TestChangelogBeginsWithTheProgramsVersion(t *testing.T) {
 	t.Parallel()
-	want := version.Number
-	if next, unreleased := strings.CutSuffix(version.Number, "-dev"); unreleased {
-		want = next + " (unreleased)"
-	}
+	want := sourceVersion()
 	_, sections, _ := strings.Cut(readFile(t, "docs/changelog.md"), "\n## ")
 	if got, _, _ := strings.Cut(sections, "\n"); got != want {
 		t.Errorf("the first section of docs/changelog.md is %q, want %q", got, want)
+	}
+}
+
+func TestEveryReleaseBeginsWithItsSteps(t *testing.T) {
+	t.Parallel()
+	timeOfSteps := regexp.MustCompile(`^#### ((Before|During|After) the upgrade|Before a rollback)`)
+	whomItConcerns := regexp.MustCompile(`^- \*\*(If |Everyone:)`)
+	sections := strings.Split(readFile(t, "docs/changelog.md"), "\n## ")
+	for _, section := range sections[1 : len(sections)-1] { // the first release has no steps
+		number, text, _ := strings.Cut(section, "\n\n")
+		if !strings.HasPrefix(text, "### Upgrade from ") {
+			t.Errorf("release %s does not begin with its upgrade", number)
+		}
+		steps, _, _ := strings.Cut(text, "\n### ")
+		for line := range strings.Lines(steps) {
+			if strings.HasPrefix(line, "#### ") && !timeOfSteps.MatchString(line) {
+				t.Errorf("release %s: this heading does not say when to take its steps: %s", number, line)
+			}
+			if strings.HasPrefix(line, "- ") && !whomItConcerns.MatchString(line) {
+				t.Errorf("release %s: this step does not begin with whom it concerns: %s", number, line)
+			}
+		}
 	}
 }
 
