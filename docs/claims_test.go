@@ -1,10 +1,13 @@
 package docs_test
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/edigw/edigw/internal/platform/version"
 )
 
 func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
@@ -30,11 +33,19 @@ func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
 	}
 }
 
+// Between releases, the README says how to get the latest. Its command names a commit, because a clone may have no tags.
 func TestReadmeNamesTheCurrentRelease(t *testing.T) {
 	t.Parallel()
-	all := releases(t)
-	if want := "current release is [" + all[len(all)-1].number + "]"; !strings.Contains(readFile(t, "README.md"), want) {
-		t.Errorf("README.md does not say that the %s", want)
+	readme := strings.Join(strings.Fields(readFile(t, "README.md")), " ")
+	want := "This page describes release " + version.Number + "."
+	if strings.HasSuffix(version.Number, "-dev") {
+		all := releases(t)
+		latest := all[len(all)-1]
+		want = fmt.Sprintf("This page describes %s, on `main`. To use the latest release, [%s](docs/changelog.md#%s), "+
+			"run `git checkout %s`.", sourceVersion(), latest.number, strings.ReplaceAll(latest.number, ".", ""), latest.commit)
+	}
+	if !strings.Contains(readme, want) {
+		t.Errorf("README.md lacks: %s", want)
 	}
 }
 
