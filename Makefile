@@ -237,6 +237,9 @@ vulncheck: ## Search edigw and its dependencies for known vulnerabilities, with 
 dist: ## Write the release archive and its checksum to bin/dist
 	@deploy/dist $(VERSION)
 
+tags: ## Create the releases' git tags from the changelog's table
+	@deploy/tags
+
 dist-check: ## Build the release archive twice from scratch and compare the bytes
 	$(LONG_TEST) -run '^TestDist$$' ./deploy -dist
 
