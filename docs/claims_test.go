@@ -2,8 +2,10 @@ package docs_test
 
 import (
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -29,6 +31,31 @@ func TestReadmeQuotesTheMeasuredThroughput(t *testing.T) {
 			t.Errorf("docs/performance.md has no %s", name)
 		} else if !slices.Contains(quoted, measured[1]) {
 			t.Errorf("README.md does not quote the %s, which is %s in docs/performance.md", name, measured[1])
+		}
+	}
+}
+
+func TestSizingUsesTheMeasuredCPUTimes(t *testing.T) {
+	t.Parallel()
+	measurements, sizing := readFile(t, "docs/performance.md"), readFile(t, "docs/operations/capacity.md")
+	for _, workload := range []string{"without payment checks", "with payment checks"} {
+		line := regexp.MustCompile(`\| 20 partners, ` + workload + ` \|(?:[^|]+\|){3} ([0-9.]+) \| ([0-9.]+) \|`)
+		measured := line.FindStringSubmatch(measurements)
+		if measured == nil {
+			t.Fatalf("docs/performance.md has no CPU times %s", workload)
+		}
+		for process, text := range map[string]string{"Gateway": measured[1], "Database": measured[2]} {
+			milliseconds, err := strconv.ParseFloat(text, 64)
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := fmt.Sprintf("| %s cores, %s | %s |", process, workload, text)
+			for _, peak := range []float64{46, 460, 4600} {
+				want += fmt.Sprintf(" %.0f |", math.Ceil(2*peak*milliseconds/1000))
+			}
+			if !strings.Contains(sizing, want) {
+				t.Errorf("docs/operations/capacity.md lacks this line; update its example too:\n%s", want)
+			}
 		}
 	}
 }
