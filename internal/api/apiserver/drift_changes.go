@@ -63,7 +63,7 @@ func (c *call) tabulate(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *api.
 		out.Table = c.renderChanges(&t)
 		return nil
 	}
-	members, _, err := c.api.queue.Named(c.ctx(), row)
+	members, err := c.api.queue.Members(c.ctx(), row)
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ func (c *call) resolveProblem() error {
 	if err := c.decode(&asked); err != nil {
 		return err
 	}
-	items, _, err := c.api.queue.Named(c.ctx(), asked.Problem)
+	items, err := c.api.queue.Members(c.ctx(), asked.Problem)
 	if err != nil {
 		return err
 	}

@@ -24,7 +24,7 @@ import (
 // belongs to the hub.
 func findTests(ctx context.Context, s *Search) error {
 	list, err := readKept[missing.Tests](ctx, s, "")
-	if err != nil || len(list) == 0 {
+	if list = s.testsInScope(list); err != nil || len(list) == 0 {
 		return err
 	}
 	open, err := s.notLive(ctx, list)
@@ -42,7 +42,7 @@ func findTests(ctx context.Context, s *Search) error {
 		}
 		item := Item{Count: len(open[i]), tests: open[i], records: append(repeats[i], k.Record), title: "queue." + s.kind.Name,
 			QueueItem: api.QueueItem{ID: api.ItemID(s.kind.Name, k.Partner, k.ID), Kind: api.QueueWarning, Cause: s.kind.Name,
-				Risk: "medium", Partner: cmp.Or(k.entry.InTesting, k.Partner), Since: k.First, Page: api.Path("messages", k.Partner, k.entry.Key)}}
+				Risk: "medium", Partner: ownerOfTests(k), Since: k.First, Page: api.Path("messages", k.Partner, k.entry.Key)}}
 		for _, r := range repeats[i] {
 			item.Last = later(item.Last, r.First)
 		}
@@ -60,6 +60,21 @@ func findTests(ctx context.Context, s *Search) error {
 		s.Add(item)
 	}
 	return err
+}
+
+// ownerOfTests returns the partner to which the item of a record belongs.
+func ownerOfTests(k kept[missing.Tests]) string { return cmp.Or(k.entry.InTesting, k.Partner) }
+
+// testsInScope omits the records that cannot affect the items of the scope's partner. It keeps all or none of a sender's
+// records, because one may repeat the documents of another that has a different owner.
+func (s *Search) testsInScope(list []kept[missing.Tests]) []kept[missing.Tests] {
+	senders := map[string]bool{}
+	for _, k := range list {
+		if s.scope.Partner == "" || s.scope.Partner == ownerOfTests(k) {
+			senders[k.Partner] = true
+		}
+	}
+	return slices.DeleteFunc(list, func(k kept[missing.Tests]) bool { return !senders[k.Partner] })
 }
 
 // notLive returns, for each record, the documents that have not arrived as production data. Those that it omits are zero.

@@ -54,6 +54,8 @@ type Scope struct {
 	keeping   bool // the search is that of Keep
 	notifying bool // the search is that of Notify
 	readOnly  bool // it leaves the refusals and folders that have ended in the database
+
+	satisfied func() bool // if not nil, reports whether the remaining kinds can be skipped
 }
 
 func (s Scope) covers(k Kind) bool { return s.Kinds == nil || slices.Contains(s.Kinds, k.Name) }
@@ -122,6 +124,9 @@ func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *S
 		if err := cmp.Or(s.kind.Find(ctx, s), lookupErr); err != nil {
 			return nil, fmt.Errorf("search the queue for %s: %w", s.kind.Name, err)
 		}
+		if scope.satisfied != nil && scope.satisfied() {
+			break
+		}
 	}
 	return s, nil
 }
@@ -144,6 +149,16 @@ func (q *Queue) Named(ctx context.Context, ids ...string) (items []Item, closed 
 		return nil, nil, err
 	}
 	return items, slices.Collect(maps.Keys(s.closed)), nil
+}
+
+// Members returns the open items of a problem, or the item with that ID. They are all of one kind, so the search ends with it.
+func (q *Queue) Members(ctx context.Context, id string) (items []Item, err error) {
+	_, err = q.search(ctx, Scope{satisfied: func() bool { return len(items) > 0 }}, func(item Item) {
+		if item.ID == id || item.ProblemID == id {
+			items = append(items, item)
+		}
+	})
+	return items, err
 }
 
 // Add applies the rules of its kind to an item, and reports it unless it has been dismissed or added before.

@@ -64,20 +64,21 @@ func (m Message) ID() string {
 // own. A message that was only compared with one of the documents, and is a separate document, is left out.
 func Find(ctx context.Context, q pgrows.Querier, s Subject) ([]Message, error) {
 	// With "offset 0", each lateral subquery is one index lookup. A key's first payload is stored in its inbox row,
-	// and delivery IDs sort by time of arrival.
+	// and delivery IDs sort by time of arrival. The subselects hide the array lengths, so that PostgreSQL keeps the
+	// generic plan: planning takes several times as long as executing, and a row of the queue can have many drifts.
 	list, err := pgrows.All(ctx, q, scan, `
 		with recursive payloads as not materialized (
 			select partner_id, message_id, payload_sha256, variant_epoch, first_at, delivery_id, payload_offset from inbox
 			union all
 			select partner_id, message_id, payload_sha256, variant_epoch, first_at, delivery_id, payload_offset from variant
 		), version (id) as (
-			select unnest($4::uuid[])
+			select unnest((select $4::uuid[]))
 			union
-			select d.document_id from unnest($9::text[], $6::text[], $10::text[]) as held (class, number, issuer), lateral (
-				select document_id from document
-				where partner_id = $1 and number = held.number collate "C" and class = held.class collate "C"
-					and coalesce(issuer_id, '') = held.issuer and test = $11 offset 0) as d
-			where held.number <> ''
+			select d.document_id
+			from unnest((select $9::text[]), (select $6::text[]), (select $10::text[])) as held (class, number, issuer), lateral (
+				select document_id, class, issuer_id, test from document
+				where partner_id = $1 and `+pgrows.Seek("number", "held.number")+`) as d
+			where held.number <> '' and d.class = held.class collate "C" and coalesce(d.issuer_id, '') = held.issuer and d.test = $11
 			union
 			select linked.id from version, lateral (
 				select unnest(array[supersedes, superseded_by, cancelled_by]) from document
@@ -86,10 +87,12 @@ func Find(ctx context.Context, q pgrows.Querier, s Subject) ([]Message, error) {
 			where linked.id is not null
 		), decided as (
 			select d.* from version, lateral (select * from document_decision where original_id = version.id offset 0) as d
-			where d.stored_key = any($5) or d.action <> 'post' and d.held_by <> $7
+			where d.stored_key = any((select $5::bytea[])::bytea[]) or d.action <> 'post' and d.held_by <> $7
 			union
-			select * from document_decision
-			where partner_id = $1 and number = any($6) and action = 'hold' and stored_key = any($5)
+			select d.* from (select distinct unnest((select $6::text[]))) as held (number), lateral (
+				select * from document_decision
+				where partner_id = $1 and action = 'hold' and `+pgrows.Seek("number", "held.number")+`) as d
+			where d.stored_key = any((select $5::bytea[])::bytea[])
 		), message as (
 			select partner_id, message_id, payload_sha256, message_index, class, number, function_code, action from decided
 			union all
@@ -112,7 +115,7 @@ func Find(ctx context.Context, q pgrows.Querier, s Subject) ([]Message, error) {
 			where partner_id = m.partner_id and message_id = m.message_id and payload_sha256 = m.payload_sha256 offset 0) as v
 		where held.partner_id = $1 and held.message_id = $2 and held.payload_sha256 = $3
 			and (v.delivery_id, v.payload_offset) > (held.delivery_id, held.payload_offset)
-		order by v.delivery_id desc, v.payload_offset desc, m.message_index desc limit $8`,
+		order by v.delivery_id desc, v.payload_offset desc, m.message_index desc limit (select $8::int)`,
 		s.Key.Partner, s.Key.ID, s.Variant[:], s.Originals, s.StoredKeys, s.numbers, SharedNumberRule, Limit,
 		s.classes, s.issuers, s.Test)
 	if err != nil {
