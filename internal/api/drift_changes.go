@@ -56,6 +56,15 @@ func DescribeDeclined(d *dedup.Declined) string {
 	return locale.Say("drift.value", text, d.Note)
 }
 
+// HeadlineOfCredit rewords the headline of a drift whose documents are all credit notes. A stored headline begins with their
+// class, which is invoice.
+func HeadlineOfCredit(headline string) string {
+	if class, rest, _ := strings.Cut(headline, " "); strings.EqualFold(class, documents.ClassInvoice) {
+		return locale.Say("changes.credit_note", rest)
+	}
+	return headline
+}
+
 // PartialNumbers names the documents of a partial decision.
 func PartialNumbers(d dedup.PartialDecision) string {
 	numbers := strings.Join(d.Numbers, ", ")

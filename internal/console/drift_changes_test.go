@@ -87,10 +87,22 @@ func TestARowCountsCreditNotesAsSuch(t *testing.T) {
 	for n := 1; n <= 3; n++ {
 		path := r.drift("", credited(priced(fmt.Sprint(n), n, 25)), credited(priced(fmt.Sprint(n), n, 26)))
 		r.before(r.open(path), `class="compared"`, fmt.Sprintf("<mark>-%d.00", 25*n), fmt.Sprintf("<mark>-%d.00", 26*n), "Credit note")
+		r.shows(r.open(path), fmt.Sprintf("credit note P-%d", n), fmt.Sprintf("!nvoice P-%d", n), "Amount credited", "!Amount due")
 	}
 	r.wantSummaries("Line 1: price changed in 3 credit notes")
 	r.drift("", priced("4", 4, 25), priced("4", 4, 26))
 	r.wantSummaries("Line 1: price changed in 1 invoice and 3 credit notes")
+
+	r = newReviewer(t) // equal totals are no part of the title
+	for _, number := range []string{"P-A", "P-B"} {
+		renumbered := strings.NewReplacer("P-1", number).Replace
+		r.drift("", renumbered(credited(priced(number, 1, 25))), renumbered(credited(priced(number, 1, 26))))
+	}
+	r.wantSummaries("Line 1: price changed in 2 credit notes")
+
+	r = newReviewer(t)
+	r.drift("", credited(priced("1", 1, 25)), strings.Replace(credited(priced("2", 1, 25)), "P-1", "P-001", 1))
+	r.shows(r.open("/queue"), "Credit note ", "!Invoice P-")
 
 	r = newReviewer(t)
 	r.drift("", credited(invoiceFile("1", "20270101", nil)), credited(invoiceFile("2", "20270201", nil)))

@@ -93,6 +93,14 @@ func (d *driftView) Shown() dedup.Alert {
 
 // Verdict summarises the changes in the displayed payload in one line.
 func (d *driftView) Verdict() string {
+	isDebit := func(c api.DocumentComparison) bool { return !isCredit(c.TypeCode) }
+	if versions := d.Drift.Versions; len(versions) > 0 && !slices.ContainsFunc(versions, isDebit) {
+		return api.HeadlineOfCredit(d.headline())
+	}
+	return d.headline()
+}
+
+func (d *driftView) headline() string {
 	switch c := d.Drift.Comparison; {
 	case d.Summary != "" && len(d.Drift.Selected) == 0:
 		return d.Summary

@@ -216,6 +216,7 @@ func doubtsOf(a *dedup.Alert) (doubts []string) {
 
 // describeRow words a difference that several documents have.
 func (s *Search) describeRow(d difference.Difference) string {
+	d = d.WithoutDerivedTotals() // the page lists them
 	documents := nameDocuments(d.Class, d.Documents, d.Credits, nil)
 	only := func(kind compare.Kind) bool {
 		return d.Fields != nil && !d.More && !slices.ContainsFunc(d.Fields, func(f difference.Field) bool { return f.Kind != kind })

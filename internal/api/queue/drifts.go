@@ -8,8 +8,10 @@ import (
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
 	"github.com/edigw/edigw/internal/platform/approval"
 )
@@ -48,6 +50,11 @@ func ItemOf(a *dedup.Alert) Item {
 	if len(a.Documents) > 0 {
 		item.Number, item.More = a.Documents[0], len(a.Documents)-1
 		item.Summary = strings.TrimPrefix(item.Summary, a.HeldClass()+" "+item.Number+" changed: ") // the row shows the number
+	}
+	if strings.HasPrefix(item.Summary, documents.ClassInvoice+" ") {
+		if d := difference.In(a.Detail); d.Credits > 0 && d.Credits == d.Documents {
+			item.Summary = api.HeadlineOfCredit(item.Summary)
+		}
 	}
 	item.Summary = cmp.Or(SummaryOf(a), item.Summary)
 	if n := a.DigestsSeen(); n > 1 && a.Kind != dedup.KindDocument { // the row's number and amount are those of one payload

@@ -95,6 +95,14 @@ func (f Field) isTotal() bool {
 	return false
 }
 
+// WithoutDerivedTotals omits the totals that follow from other fields of d.
+func (d Difference) WithoutDerivedTotals() Difference {
+	if slices.ContainsFunc(d.Fields, Field.changesTotals) {
+		d.Fields = slices.DeleteFunc(slices.Clone(d.Fields), Field.isTotal)
+	}
+	return d
+}
+
 // OfSegments returns the difference of a comparison. It is known if the same fields differ in every differing message,
 // and the comparison lists all changes.
 func OfSegments(r *compare.Result) Difference {

@@ -137,6 +137,7 @@ documents.step.prepaid: Prepaid
 documents.step.rounding: Rounding
 documents.step.third_party_payment: Collected for third parties
 documents.step.payable: Amount due
+documents.step.credited: Amount credited
 documents.step.unexplained: Unexplained difference
 documents.charge.FC: Freight
 documents.charge.HD: Handling

@@ -2,6 +2,7 @@
 changes.documents: Documents
 changes.count.one: 1 document
 changes.count.other: "{0} documents"
+changes.credit_note: credit note {0}
 changes.exception: Exception
 changes.difference: Difference in total
 changes.total: Total difference
