@@ -2,6 +2,7 @@ package dedup
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -45,7 +46,15 @@ type Alert struct {
 	Proposed   *Proposed       `json:"proposed,omitempty"` // a decision that awaits approval
 	Decided    *Decided        `json:"decided,omitempty"`  // the last decision applied
 
-	held *heldDetail // parsed from Detail, which can be large, if the alert was read from the database
+	parsed *parsedDetail // set if a document alert was read from the database, because its Detail can be large
+}
+
+// parsedDetail has the parts of an alert's Detail that this package reads.
+type parsedDetail struct {
+	heldDetail
+	Review
+	History
+	DigestsSeen int `json:"digests_seen"`
 }
 
 // heldDetail is the Detail of an alert of kind document.
@@ -61,17 +70,17 @@ type heldDetail struct {
 // a.Class before calling SetHeld.
 func (a *Alert) SetHeld(class string, originals map[int]uuid.UUID) {
 	if b, err := json.Marshal(heldDetail{[]string{a.Class}, class, originals}); err == nil { // cannot fail
-		a.Detail, a.held = b, nil
+		a.Detail, a.parsed = b, nil
 	}
 }
 
-func (a *Alert) heldDetail() *heldDetail {
-	if a.held != nil {
-		return a.held
+func (a *Alert) detail() *parsedDetail {
+	if a.parsed != nil {
+		return a.parsed
 	}
-	var d heldDetail
+	var d parsedDetail
 	if json.Unmarshal(a.Detail, &d) != nil {
-		return &heldDetail{}
+		return &parsedDetail{}
 	}
 	return &d
 }
@@ -79,14 +88,14 @@ func (a *Alert) heldDetail() *heldDetail {
 // HeldOriginal returns the posted document that was matched with the held message at the given index, if the match was
 // recorded.
 func (a *Alert) HeldOriginal(message int) (uuid.UUID, bool) {
-	id, ok := a.heldDetail().Originals[message]
+	id, ok := a.detail().Originals[message]
 	return id, ok
 }
 
 // HeldClass returns the class of the held documents in an alert of kind "document". Document numbers alone are
 // ambiguous, because an invoice and a despatch advice can have the same number.
 func (a *Alert) HeldClass() string {
-	if class := a.heldDetail().HeldClass; class != "" {
+	if class := a.detail().HeldClass; class != "" {
 		return class
 	}
 	// Alerts stored before held_class existed name the class only as the first word of the headline.
@@ -184,7 +193,7 @@ func scanAlert(row pgx.CollectableRow) (*Alert, error) {
 		a.Decided = &d
 	}
 	if a.Kind == KindDocument {
-		a.held = a.heldDetail()
+		a.parsed = a.detail()
 	}
 	return &a, err
 }
@@ -267,26 +276,10 @@ func QueueCopySeen(b *pgx.Batch, partner string, alert uuid.UUID, key string) {
 
 // DigestsSeen returns the number of payloads in the alert. The Digests field lists only the first 50 and the last 50 of
 // them.
-func (a *Alert) DigestsSeen() int {
-	var d struct {
-		Seen int `json:"digests_seen"`
-	}
-	if json.Unmarshal(a.Detail, &d) != nil || d.Seen == 0 {
-		return len(a.Digests)
-	}
-	return d.Seen
-}
+func (a *Alert) DigestsSeen() int { return cmp.Or(a.detail().DigestsSeen, len(a.Digests)) }
 
 // Classes returns the drift class of each entry of Digests.
-func (a *Alert) Classes() []string {
-	var d struct {
-		Classes []string `json:"classes"`
-	}
-	if json.Unmarshal(a.Detail, &d) != nil {
-		return nil
-	}
-	return d.Classes
-}
+func (a *Alert) Classes() []string { return slices.Clone(a.detail().Classes) }
 
 // SetClasses sets the drift class of each entry of Digests.
 func (a *Alert) SetClasses(classes []string) {
@@ -294,7 +287,7 @@ func (a *Alert) SetClasses(classes []string) {
 		Classes []string `json:"classes"`
 	}{classes})
 	if err == nil { // strings always marshal
-		a.Detail = b
+		a.Detail, a.parsed = b, nil
 	}
 }
 

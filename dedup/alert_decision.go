@@ -101,12 +101,7 @@ type History struct {
 }
 
 // History returns the earlier answers to the alert.
-func (a *Alert) History() (h History) {
-	if json.Unmarshal(a.Detail, &h) != nil {
-		return History{}
-	}
-	return h
-}
+func (a *Alert) History() History { return a.detail().History }
 
 // QueueDeclined records that the alert's proposal was declined.
 func QueueDeclined(b *pgx.Batch, partner string, alert uuid.UUID, d Declined) {

@@ -2,6 +2,7 @@ package dedup
 
 import (
 	"encoding/json"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -53,10 +54,9 @@ const Found = "found_"
 
 // Review returns the review data of the alert.
 func (a *Alert) Review() Review {
-	var r Review
-	if json.Unmarshal(a.Detail, &r) != nil {
-		return Review{}
-	}
+	r := a.detail().Review
+	r.Changes = slices.Clone(r.Changes)
+	r.Suspicions = slices.Clone(r.Suspicions)
 	return r
 }
 
@@ -92,6 +92,6 @@ func (a *Alert) SetReview(r Review) {
 		return // unreachable: both are objects that this package has encoded
 	}
 	if merged, err := json.Marshal(detail); err == nil {
-		a.Detail = merged
+		a.Detail, a.parsed = merged, nil
 	}
 }
