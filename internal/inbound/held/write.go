@@ -30,7 +30,9 @@ type Writer struct {
 	Payload Payload
 	Stored  uuid.UUID // the ID of the stored payload
 
-	batch pgx.Batch
+	// The rows that have not been written.
+	positions             []int
+	descriptions, details [][]byte
 }
 
 // Add describes a message. Its Document, if any, must be a whole one.
@@ -43,7 +45,7 @@ func (w *Writer) Add(ctx context.Context, m Message) error {
 		return err
 	}
 	w.Payload.Messages++
-	if w.batch.Len() < pageSize {
+	if len(w.positions) < pageSize {
 		return nil
 	}
 	return w.flush(ctx)
@@ -62,17 +64,19 @@ func (w *Writer) queue(position int, description any, detail []byte) error {
 	if err != nil {
 		return fmt.Errorf("encode the description of message %d: %w", position, err)
 	}
-	p := &w.Payload
-	w.batch.Queue(`
-		insert into held_message (partner_id, message_id, payload_sha256, reader, revision, position, payload_id, description, detail)
-		values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing`,
-		p.Partner, p.ID, p.SHA256[:], p.Reader, p.Revision, position, w.Stored, text, detail)
+	w.positions = append(w.positions, position)
+	w.descriptions = append(w.descriptions, text)
+	w.details = append(w.details, detail)
 	return nil
 }
 
 func (w *Writer) flush(ctx context.Context) error {
-	err := w.Pool.SendBatch(ctx, &w.batch).Close()
-	w.batch = pgx.Batch{}
+	p := &w.Payload
+	_, err := w.Pool.Exec(ctx, `
+		insert into held_message (partner_id, message_id, payload_sha256, reader, revision, payload_id, position, description, detail)
+		select $1, $2, $3, $4, $5, $6, * from unnest($7::integer[], $8::bytea[], $9::bytea[]) on conflict do nothing`,
+		p.Partner, p.ID, p.SHA256[:], p.Reader, p.Revision, w.Stored, w.positions, w.descriptions, w.details)
+	w.positions, w.descriptions, w.details = nil, nil, nil
 	if err != nil {
 		return fmt.Errorf("store the description of %s: %w", w.Payload.ID, err)
 	}
