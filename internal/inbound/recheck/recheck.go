@@ -28,7 +28,8 @@ func (d *Documents) Add(partner string, id uuid.UUID, number, key string) {
 }
 
 // Queue adds the undecided drifts that resend the interchange of one of the documents, and the held messages that have its
-// number or were compared with it. It queues nothing if there are no documents.
+// number or were compared with it. For a document without a number, it adds all messages that are held under its key.
+// It queues nothing if there are no documents.
 func (d *Documents) Queue(b *pgx.Batch) {
 	if len(d.ids) == 0 {
 		return
@@ -39,18 +40,18 @@ func (d *Documents) Queue(b *pgx.Batch) {
 			select partner collate "C" as partner, id, number, key collate "C" as key
 			from unnest((select $1::text[]), (select $2::text[]), (select $3::text[]), (select $4::text[])) as p (partner, id, number, key)
 		), affected as (
-			select partner, key, null::integer as message from posted
+			select partner, key, null::integer as message, number <> '' as only_resends from posted
 			union
-			select p.partner, held.message_id, held.message_index from posted as p, lateral (
+			select p.partner, held.message_id, held.message_index, false from posted as p, lateral (
 				select d.message_id, d.message_index from document_decision d
 				where d.partner_id = p.partner and d.number = p.number and d.action = 'hold' offset 0) as held
 			where p.number <> ''
 			union
-			select held.* from posted as p, lateral (
+			select held.*, false from posted as p, lateral (
 				select partner_id, message_id, message_index from document_decision anywhere
 				where original_id = p.id::uuid and action || '' = 'hold' offset 0) as held
 			union
-			select compared.* from posted as p, lateral (
+			select compared.*, false from posted as p, lateral (
 				select partner_id, message_id, jsonb_path_query(detail, '$.suspicions[*] ? (@.earlier.document_id == $id).message_index',
 					jsonb_build_object('id', p.id))::integer
 				from drift_alert anywhere
@@ -60,7 +61,7 @@ func (d *Documents) Queue(b *pgx.Batch) {
 		insert into drift_recheck (partner_id, alert_id, message_index)
 		select k.partner, undecided.alert_id, k.message from affected as k, lateral (
 			select a.alert_id from drift_alert a
-			where a.partner_id = k.partner and a.message_id = k.key
+			where a.partner_id = k.partner and a.message_id = k.key and not (k.only_resends and a.kind = 'document')
 				and a.state in ('open', 'in_review', 'awaiting_approval') offset 0) as undecided`,
 		d.partners, d.ids, d.numbers, d.keys)
 }
