@@ -12,8 +12,8 @@ import (
 // heldOperations are measured beside a held batch, in this order.
 var heldOperations = [...]string{"reading the queue", "showing one message", "deciding one message", "a correction"}
 
-// examined is true when no request for the examination of a drift is waiting.
-const examined = `select not exists (select from drift_recheck where due_at <= now())`
+// examined is true when no request for the examination of a drift is waiting, not even for the end of a pause.
+const examined = `select not exists (select from drift_recheck where message_index is distinct from -1)`
 
 // measureHeldBatch compares operations on a batch of 5,000 held invoices with those on a batch of 50.
 func (p *process) measureHeldBatch(ctx context.Context) (list []comparison, err error) {
