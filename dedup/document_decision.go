@@ -3,6 +3,7 @@ package dedup
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -135,6 +136,26 @@ func DocumentDecisions(ctx context.Context, q months.Querier, key Ref, variant [
 		return nil, fmt.Errorf("read the document decisions of %s: %w", key.ID, err)
 	}
 	return list, nil
+}
+
+// EachDecision passes the decisions about some messages of a variant to visit, in order. The indexes must be sorted.
+func EachDecision(ctx context.Context, q months.Querier, key Ref, variant [32]byte, indexes []int, visit func(*DocumentDecision)) error {
+	const pageSize = 1000
+	for len(indexes) > 0 {
+		from := indexes[0]
+		n, _ := slices.BinarySearch(indexes, from+pageSize)
+		page, err := DocumentDecisions(ctx, q, key, variant, from, indexes[n-1]-from+1)
+		if err != nil {
+			return err
+		}
+		for i := range page {
+			if _, wanted := slices.BinarySearch(indexes[:n], page[i].Message); wanted {
+				visit(&page[i])
+			}
+		}
+		indexes = indexes[n:]
+	}
+	return nil
 }
 
 // HeldAdvices returns the latest decisions about the partners' despatch advices that are or were held, except tests.

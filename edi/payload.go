@@ -6,14 +6,13 @@ import (
 	"fmt"
 	"hash"
 	"io"
-	"os"
 )
 
 // Payload is the content of one delivery after decryption, decompression and transfer decoding. It is backed by memory
 // or by a spool file.
 type Payload struct {
 	mem  []byte
-	file *os.File
+	file Storage
 	size int64
 	sum  *[32]byte // SHA-256 of all of it, where it is known
 
@@ -24,8 +23,14 @@ type Payload struct {
 // Bytes returns a payload backed by b, which must not be modified afterwards.
 func Bytes(b []byte) *Payload { return &Payload{mem: b, size: int64(len(b))} }
 
+// Storage holds the bytes of a payload that is not in memory. It is usually a spool file.
+type Storage interface {
+	io.ReaderAt
+	io.Closer
+}
+
 // File returns a payload that consists of the first size bytes of f. Closing the payload closes f.
-func File(f *os.File, size int64) *Payload { return &Payload{file: f, size: size} }
+func File(f Storage, size int64) *Payload { return &Payload{file: f, size: size} }
 
 // Hashed records the SHA-256 of the whole payload and returns p. An interchange that spans the whole payload is then
 // not hashed again.

@@ -29,7 +29,8 @@ func (o *originalReader) addDifferences(ctx context.Context, results []*result) 
 			}
 			var table difference.Table
 			sameSuspicion := true
-			for _, m := range review.Messages {
+			for i := range review.Messages {
+				m := &review.Messages[i]
 				if d, compared := found[m.Index]; compared {
 					m.Difference = d
 				}

@@ -36,6 +36,7 @@ func (g *Gateway) openHeldAlerts(pl *plan, r *result) error {
 		a.SetReview(review.Review)
 		a.Detail = review.Difference.AddTo(a.Detail)
 		pl.alerts = append(pl.alerts, a)
+		g.cacheHold(a, r.p, review.Messages)
 	}
 	return nil
 }

@@ -26,10 +26,9 @@ type originalReader struct {
 
 // original is a stored interchange, parsed with the current rules.
 type original struct {
-	digest  [32]byte
-	spooled *Spooled
-	part    *part // nil if the payload is purged or no longer parses
-	body    func(i int) (*edi.Body, error)
+	stored *storedBytes
+	part   *part // nil if the payload is purged or no longer parses
+	body   func(i int) (*edi.Body, error)
 }
 
 // Document implements doccheck.Originals.
@@ -71,49 +70,63 @@ func (o *originalReader) message(ctx context.Context, k *dedup.Key, i int, diges
 		if err != nil {
 			return nil, nil, err
 		}
-		if in.part == nil || i >= len(in.part.ic.Messages) || in.part.ic.Messages[i].SHA256 != digest ||
-			in.part.ic.Refused(i) {
-			continue
+		if body, err := in.message(ctx, i, digest); body != nil || err != nil {
+			return in.part, body, err
 		}
-		body, err := in.body(i)
-		return in.part, body, err
 	}
 	return nil, nil, nil
 }
 
 // interchange opens the stored payload of v, or returns it if it is open.
 func (o *originalReader) interchange(ctx context.Context, partner string, v *dedup.Variant, owner *partners.Partner) (*original, error) {
-	if i := slices.IndexFunc(o.open, func(in *original) bool { return in.digest == v.SHA256 }); i >= 0 {
+	if i := slices.IndexFunc(o.open, func(in *original) bool { return in.stored.v.SHA256 == v.SHA256 }); i >= 0 {
 		return o.open[i], nil
 	}
 	if len(o.open) == maxOpenOriginals {
 		o.open[0].close()
 		o.open = slices.Delete(o.open, 0, 1)
 	}
-	in := &original{digest: v.SHA256}
-	o.open = append(o.open, in)
-	spool := o.g.Spool
-	if spool == nil {
-		spool = &Spool{Dir: o.g.SpoolDir}
-	}
-	arrived, err := o.g.storedCarriage(ctx, o.s.Conn, partner, v)
-	if err != nil {
-		return nil, err
-	}
-	stored := journal.PayloadReader(ctx, o.s.Conn, partner, v.Payload.ID, v.Payload.Month, v.Offset, v.Length)
-	if in.spooled, err = spool.Take(nil, stored, v.Length, v.Length); err == nil {
-		err = in.parse(o.g.Formats, owner, arrived)
-	}
-	if unreadable := (*edi.Error)(nil); errors.Is(err, journal.ErrPurged) || errors.As(err, &unreadable) {
-		return in, nil
+	in, err := o.g.openOriginal(ctx, o.s.Conn, partner, v, owner)
+	if err == nil {
+		o.open = append(o.open, in)
 	}
 	return in, err
 }
 
-func (in *original) parse(formats []Format, owner *partners.Partner, arrived carriage) (err error) {
-	p := &part{payload: in.spooled.Payload, owner: owner, read: readingOf(owner)}
+// journalReader is a pool or the connection of a transaction.
+type journalReader interface {
+	journal.Rower
+	journal.RowQuerier
+}
+
+// openOriginal scans the stored payload of v, unless its outline is cached. The caller must close the result.
+func (g *Gateway) openOriginal(ctx context.Context, q journalReader, partner string, v *dedup.Variant, owner *partners.Partner,
+) (*original, error) {
+	arrived, err := g.storedCarriage(ctx, q, partner, v)
+	if err != nil {
+		return nil, err
+	}
+	in := &original{stored: g.storedBytesOf(ctx, q, partner, v)}
+	p := &part{payload: in.stored.payload(), owner: owner, read: readingOf(owner)}
 	p.setCarriage(arrived)
-	if p.format, err = formatAt(p.payload, formats, 0); err != nil {
+	if !g.cachedOutline(p, v) {
+		err = g.scanOriginal(p, in.stored)
+	}
+	if unreadable := (*edi.Error)(nil); errors.Is(err, journal.ErrPurged) || errors.As(err, &unreadable) {
+		return in, nil
+	} else if err != nil {
+		in.close()
+		return nil, err
+	}
+	in.part, in.body = p, p.format.Again(p.payload, p.ic, p.read)
+	return in, nil
+}
+
+func (g *Gateway) scanOriginal(p *part, stored *storedBytes) (err error) {
+	if p.payload, err = stored.readAll(); err != nil {
+		return err
+	}
+	if p.format, err = formatAt(p.payload, g.Formats, 0); err != nil {
 		return err
 	}
 	if p.ic, err = p.format.Split(p.payload, 0, p.read); err != nil {
@@ -122,14 +135,26 @@ func (in *original) parse(formats []Format, owner *partners.Partner, arrived car
 	if err := p.format.Scan(p.payload, p.ic, p.read, func(int, *edi.Body) error { return nil }); err != nil {
 		return err
 	}
-	in.part, in.body = p, p.format.Again(p.payload, p.ic, p.read)
+	g.cacheOutline(p, stored.v)
 	return nil
 }
 
-func (in *original) close() {
-	if in.spooled != nil {
-		_ = in.spooled.Close() // the file is unlinked, so a failed close loses nothing
+// message returns message i, or nil if it has another digest, is no longer stored or no longer parses.
+func (in *original) message(ctx context.Context, i int, digest [32]byte) (*edi.Body, error) {
+	if in.part == nil || i >= len(in.part.ic.Messages) || in.part.ic.Messages[i].SHA256 != digest || in.part.ic.Refused(i) {
+		return nil, nil
 	}
+	in.stored.ctx = ctx
+	body, err := in.body(i)
+	if errors.Is(err, journal.ErrPurged) {
+		in.part = nil
+		return nil, nil
+	}
+	return body, err
+}
+
+func (in *original) close() {
+	_ = in.stored.Close() // the file is unlinked, so a failed close loses nothing
 }
 
 func (o *originalReader) close() {

@@ -35,6 +35,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/platform/lru"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -157,6 +158,7 @@ type Gateway struct {
 	limiters      limiters
 	lastFailure   atomic.Pointer[writeFailure]
 	recent        responseCache
+	batches       lru.Cache[any, any] // see batch_cache.go
 	lookupBatcher lookupBatcher
 	committers    committers
 	quarantine    quarantine

@@ -213,10 +213,15 @@ func (g *Gateway) parseInterchange(in *deliveryState, p *part) error {
 	if err := p.readAnswers(in); err != nil {
 		return err
 	}
+	p.setPrepared()
+	return nil
+}
+
+// setPrepared records that p has been parsed.
+func (p *part) setPrepared() {
 	p.arrival.Messages = p.ic.Messages
 	p.arrival.Content, p.arrival.ContentVersion = p.ic.ContentSHA256, edi.ContentVersion
 	p.prepared = true
-	return nil
 }
 
 // statedNumber returns the document number in a message that could not be mapped, or "" unless it has exactly one.

@@ -96,7 +96,7 @@ func (g *Gateway) prepareStored(ctx context.Context, in *deliveryState, v *dedup
 	if err := g.reserveMemory(ctx, in, in.parts); err != nil {
 		return err
 	}
-	if err := g.parseInterchange(in, p); err != nil {
+	if err := g.parseStored(in, p, v); err != nil {
 		return err
 	}
 	if err := g.waiveRejections(ctx, in, p); err != nil {

@@ -3,19 +3,13 @@ package gateway
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
-
-	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/difference"
-	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -29,9 +23,18 @@ type HeldDocument struct {
 
 // HeldDocuments returns the messages of v that an undecided document alert holds, in order. It reads part of their originals.
 func (g *Gateway) HeldDocuments(ctx context.Context, a *dedup.Alert, v *dedup.Variant, part documents.Part) ([]HeldDocument, error) {
+	return g.heldAmong(ctx, a, v, messagesWith(v, dedup.Held), part)
+}
+
+// heldAmong is HeldDocuments for some of the held messages, whose indexes are sorted.
+func (g *Gateway) heldAmong(ctx context.Context, a *dedup.Alert, v *dedup.Variant, indexes []int, part documents.Part,
+) ([]HeldDocument, error) {
+	if len(indexes) == 0 {
+		return nil, nil
+	}
 	numbers, refs := map[int]string{}, map[int]documents.Ref{}
 	add := func(i int, number string, original *dedup.Earlier) {
-		if i >= len(v.Messages) || v.Messages[i].Fate != dedup.Held {
+		if _, wanted := slices.BinarySearch(indexes, i); !wanted {
 			return
 		}
 		if numbers[i] = number; original != nil {
@@ -43,14 +46,13 @@ func (g *Gateway) HeldDocuments(ctx context.Context, a *dedup.Alert, v *dedup.Va
 	for _, s := range a.Review().Suspicions { // earlier releases recorded only these
 		add(s.Message, s.Number, s.Earlier)
 	}
-	decisions, err := dedup.DocumentDecisions(ctx, g.Pool, dedup.Ref{Partner: a.Partner, ID: a.MessageID}, v.SHA256, 0, len(v.Messages))
-	if err != nil {
-		return nil, err
-	}
-	for _, d := range decisions {
+	err := dedup.EachDecision(ctx, g.Pool, dedup.Ref{Partner: a.Partner, ID: a.MessageID}, v.SHA256, indexes, func(d *dedup.DocumentDecision) {
 		if d.Class == a.HeldClass() {
 			add(d.Message, d.Number, d.Original)
 		}
+	})
+	if err != nil {
+		return nil, err
 	}
 	originals, err := g.latestVersions(ctx, a.Partner, refs, part)
 	var held []HeldDocument
@@ -127,65 +129,21 @@ func (g *Gateway) CompareResent(partner string, before, after []byte, visit func
 	return err
 }
 
-// describeAgain updates the difference and headline of a document alert, if some of its messages have been decided or
-// settled, or an original has been replaced. decided says that the first is known to be the case.
-func (g *Gateway) describeAgain(ctx context.Context, id uuid.UUID, decided bool) error {
-	a, err := dedup.Alerts{Pool: g.Pool}.Get(ctx, "", id)
-	if err != nil || !a.Undecided() {
-		return err
-	}
-	stored, ref := difference.In(a.Detail), dedup.Ref{Partner: a.Partner, ID: a.MessageID}
-	if stored.Partner != "" || stored.Number != "" { // it is no comparison by segment
-		return nil
-	}
-	keys, err := dedup.Load(ctx, g.Pool, []dedup.Ref{ref})
-	if err != nil || keys[ref] == nil {
-		return err
-	}
-	v := keys[ref].Find([32]byte(a.Digests[0]))
-	if v == nil {
-		return nil
-	}
-	held, err := g.HeldDocuments(ctx, a, v, documents.Columns)
-	replaced := slices.ContainsFunc(held, func(m HeldDocument) bool { return m.Replaced })
-	if fewer := decided || len(held) < stored.Documents; err != nil || !fewer && !replaced {
-		return err
-	}
-	headline, own := a.Headline, map[int]difference.Difference{}
-	var changes []string
-	err = g.CompareHeld(ctx, keys[ref], v, held, func(i int, r *compare.Result) {
-		if own[i] = difference.OfSegments(r); !replaced || r.Class != compare.Business {
-			return
-		}
-		changes = append(changes, changesIn(r)...)
-		if len(held) == 1 && isOnlyChanged(a, i) {
-			headline = heldHeadline(a.HeldClass(), []string{compare.Clean(held[0].Number)}, 1, "changed: "+r.Headline)
-		}
-	})
+// Excerpt returns message i of payload v, with its envelope, as one side of a comparison. It returns nil if the message is
+// no longer stored or no longer parses.
+func (g *Gateway) Excerpt(ctx context.Context, partner string, v *dedup.Variant, i int) (*compare.Interchange, error) {
+	in, err := g.openOriginal(ctx, g.Pool, partner, v, g.settingsOf(partner))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var table difference.Table
-	for _, m := range held {
-		table.Add(m.Number, own[m.Index])
+	defer in.close()
+	body, err := in.message(ctx, i, v.Messages[i].SHA256)
+	if body == nil {
+		return nil, err
 	}
-	current := table.Difference()
-	if !stored.Known() { // the messages may be held for different reasons
-		current = current.Unshared()
-	}
-	encoded, err := json.Marshal(current)
-	if err != nil {
-		return err
-	}
-	var b pgx.Batch
-	dedup.QueueDescription(&b, a, headline, encoded)
-	dedup.QueueAlertChanges(&b, a.Partner, a.ID, slices.Compact(slices.Sorted(slices.Values(changes))))
-	return wrap("update the description of a drift", g.Pool.SendBatch(ctx, &b).Close())
-}
-
-// isOnlyChanged reports whether a message is held for no other reason than its changed content.
-func isOnlyChanged(a *dedup.Alert, message int) bool {
-	return slices.ContainsFunc(a.Review().Suspicions, func(s dedup.Suspicion) bool {
-		return s.Message == message && s.Code == string(identity.Changed)
-	})
+	envelope := *in.part.ic
+	envelope.Messages = envelope.Messages[i : i+1]
+	b := compare.Builder{Envelope: &envelope, Payload: in.part.payload}
+	err = b.Visit(0, body)
+	return b.Interchange(), err
 }

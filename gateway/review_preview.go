@@ -107,7 +107,7 @@ type Carried struct {
 // callback.
 func (g *Gateway) Carries(partner string, text []byte, each func(Carried)) error {
 	ctx := context.Background()
-	return g.carries(ctx, partner, edi.Bytes(text), func(int) bool { return true }, func(c Carried) error { each(c); return nil })
+	return g.carries(ctx, partner, nil, edi.Bytes(text), func(int) bool { return true }, func(c Carried) error { each(c); return nil })
 }
 
 // CarriedBy is like Carries for the stored payload of a variant, which it reads through the spool. It maps only the
@@ -116,16 +116,21 @@ func (g *Gateway) CarriedBy(ctx context.Context, partner string, v *dedup.Varian
 	if v.Length == 0 {
 		return nil
 	}
+	if done, err := g.carriedByOutline(ctx, partner, v, wanted, each); done {
+		return err
+	}
 	body, err := g.readStored(ctx, partner, v)
 	if no, ok := errors.AsType[*Refusal](err); ok && no.Code == NoLongerKept {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	return errors.Join(g.carries(ctx, partner, body.Payload, wanted, each), body.Close())
+	return errors.Join(g.carries(ctx, partner, v, body.Payload, wanted, each), body.Close())
 }
 
-func (g *Gateway) carries(ctx context.Context, partner string, payload *edi.Payload, wanted func(index int) bool, each func(Carried) error) error {
+// carries is CarriedBy for the bytes of v, which is nil if they are not stored.
+func (g *Gateway) carries(ctx context.Context, partner string, v *dedup.Variant, payload *edi.Payload, wanted func(index int) bool,
+	each func(Carried) error) error {
 	owner := cmp.Or(g.Partner(partner), &partners.Partner{}) // defaults if it is no longer configured
 	read, n := readingOf(owner), 0
 	if decoded, _ := Decode(payload, g.Formats, read); decoded != nil { // what cannot be decoded carries nothing
@@ -140,15 +145,23 @@ func (g *Gateway) carries(ctx context.Context, partner string, payload *edi.Payl
 			return nil
 		}
 		p := &part{payload: payload, format: f, read: read, owner: owner, ic: ic}
-		return g.scanStored(ctx, p, func(i int, b *edi.Body) error {
+		err := g.scanStored(ctx, p, func(i int, b *edi.Body) error {
 			if !wanted(i) {
 				return nil
 			}
-			// After a failure only the type is reported.
-			d, _, _ := g.mapMessage(p, i, b)
-			return each(Carried{n - 1, i, ic.Messages[i].Type.Type, ic.MessageReference(i), d})
+			return each(g.carried(p, n-1, i, b))
 		})
+		if err == nil && v != nil {
+			g.cacheOutline(p, v)
+		}
+		return err
 	})
+}
+
+// carried maps message i of p. After a failure only the type is reported.
+func (g *Gateway) carried(p *part, interchange, i int, b *edi.Body) Carried {
+	d, _, _ := g.mapMessage(p, i, b)
+	return Carried{interchange, i, p.ic.Messages[i].Type.Type, p.ic.MessageReference(i), d}
 }
 
 // Interchanges returns the interchanges of a payload, in the order in which Carries numbers them. For an unreadable

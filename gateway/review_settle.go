@@ -26,16 +26,15 @@ var errNotSettled = errors.New("the drift is not settled")
 // errSampleSettled rolls back the examination of a sample, after which all messages must be examined.
 var errSampleSettled = errors.New("the sample of the drift is settled")
 
-// An examination parses the whole payload. After one of a large payload, the next therefore waits for a time that is
+// An examination reads the whole payload. After one of a large payload, the next therefore waits for a time that is
 // proportional to its size, and covers all corrections that have arrived meanwhile.
 const (
-	largeDrift      = 200 // messages
 	pausePerMessage = 4 * time.Millisecond
 	maxSettlePause  = time.Minute
 )
 
 func pauseAfter(messages int) time.Duration {
-	if messages <= largeDrift {
+	if messages <= largeBatch {
 		return 0
 	}
 	return min(time.Duration(messages)*pausePerMessage, maxSettlePause)
@@ -160,10 +159,10 @@ func (x settleTask) absorbAffected(ctx context.Context, tx *pgtx.Tx) error {
 	return err
 }
 
-// sampleOf returns largeDrift evenly spaced messages, including the last.
+// sampleOf returns largeBatch evenly spaced messages, including the last.
 func sampleOf(messages []int32) (sample []int32) {
-	for i := 1; i <= largeDrift; i++ {
-		sample = append(sample, messages[i*len(messages)/largeDrift-1])
+	for i := 1; i <= largeBatch; i++ {
+		sample = append(sample, messages[i*len(messages)/largeBatch-1])
 	}
 	return sample
 }
@@ -184,7 +183,7 @@ func (x settleTask) absorbInterchange(ctx context.Context, tx *pgtx.Tx) error {
 	if err := x.accept(r, done); err != nil {
 		return err
 	}
-	sampled := x.sample && len(r.posts) > largeDrift
+	sampled := x.sample && len(r.posts) > largeBatch
 	if sampled {
 		r.posts = sampleOf(r.posts)
 	}

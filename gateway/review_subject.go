@@ -75,7 +75,7 @@ func (g *Gateway) readSubject(ctx context.Context, a *dedup.Alert, k *dedup.Key,
 			_, selected := slices.BinarySearch(d.Messages, i)
 			return i < len(v.Messages) && v.Messages[i].Fate == dedup.Held && (selected || len(d.Messages) == 0)
 		}
-		err = g.readComparedOriginals(ctx, s, a, wanted)
+		err = g.readComparedOriginals(ctx, s, a, slices.DeleteFunc(messagesWith(v, dedup.Held), func(i int) bool { return !wanted(i) }))
 	case dedup.KindInterchange:
 		err = g.readChangedOriginals(ctx, s, v)
 	}
@@ -102,27 +102,17 @@ func differingMessages(k *dedup.Key, v *dedup.Variant) func(index int) bool {
 	return func(i int) bool { return !anyDiffers || i >= len(v.Messages) || differs(v.Messages[i]) }
 }
 
-// readComparedOriginals adds the documents with which the wanted messages of a document alert were compared.
-func (g *Gateway) readComparedOriginals(ctx context.Context, s *driftSubject, a *dedup.Alert, wanted func(int) bool) error {
-	const pageSize = 1000
-	for from := 0; ; {
-		page, err := dedup.DocumentDecisions(ctx, g.Pool, s.Key, s.Variant, from, pageSize)
-		if err != nil {
-			return err
+// readComparedOriginals adds the documents with which some messages of a document alert were compared.
+func (g *Gateway) readComparedOriginals(ctx context.Context, s *driftSubject, a *dedup.Alert, indexes []int) error {
+	return dedup.EachDecision(ctx, g.Pool, s.Key, s.Variant, indexes, func(d *dedup.DocumentDecision) {
+		if d.Class != a.HeldClass() {
+			return
 		}
-		for _, d := range page {
-			if from = d.Message + 1; !wanted(d.Message) || d.Class != a.HeldClass() {
-				continue
-			}
-			s.StoredKeys = append(s.StoredKeys, slices.Clone(d.StoredKey[:]))
-			if d.Original != nil && d.HeldBy != later.SharedNumberRule {
-				s.Originals = append(s.Originals, d.Original.ID)
-			}
+		s.StoredKeys = append(s.StoredKeys, slices.Clone(d.StoredKey[:]))
+		if d.Original != nil && d.HeldBy != later.SharedNumberRule {
+			s.Originals = append(s.Originals, d.Original.ID)
 		}
-		if len(page) < pageSize {
-			return nil
-		}
-	}
+	})
 }
 
 // readChangedOriginals adds the documents under the key that a drifted interchange changes or omits.

@@ -74,7 +74,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 
 		// Processing and analysis.
 		Gateway: g, Foresee: httpDryRun(g, s.clock.Now), TryAS2: as2DryRun(overAS2, admin.partners, g),
-		Compare: inspect.CompareFirst, Outline: inspect.Outliner(s.config.Tables),
+		Compare: inspect.CompareFirst, Names: inspect.NamesOf, Outline: inspect.Outliner(s.config.Tables),
 		SignEvidence: admin.signEvidence, RefuseTarget: s.connections().refuse, Recover: s.reportRecovery,
 		RefuseSource: func(spec *source.Spec) error { return spec.CheckEgress(s.egress) },
 		Connections:  s.connections(), RestoreWarning: s.keeper.Warning, EndRecoveryWait: s.closeRecovery,

@@ -347,6 +347,11 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 		out.Note = locale.Say("compared.too_large", maxCompared)
 		return nil
 	}
+	if selectsFromBatch(later, out) {
+		if err := c.compareExcerpts(a, later, out); err != nil || out.Comparison != nil {
+			return err
+		}
+	}
 	text, err := c.payload(k.Partner, later)
 	if err != nil {
 		return err
@@ -355,13 +360,12 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 		out.Note = locale.Say("compared.payload_gone")
 		return nil
 	}
-	original, of, left, err := c.original(a, k, later, text, out)
+	o, err := c.original(a, k, later, text, out)
 	if err != nil {
 		return err
 	}
-	if original != nil {
-		out.With = &api.MessageRef{Partner: of.Partner, MessageID: of.ID, SHA256: hexOf(original.SHA256), Self: api.MessagePath(of.Partner, of.ID)}
-	}
+	original, left := o.variant, o.left
+	out.With = o.reference()
 	switch {
 	case out.Comparison != nil: // of business facts
 		out.Note, out.Incomplete = left, left != ""
@@ -376,7 +380,7 @@ func (c *call) compareDrift(a *dedup.Alert, k *dedup.Key, digest [32]byte, out *
 		out.Note = locale.Say("compared.no_original")
 		return nil
 	}
-	before, err := c.payload(of.Partner, original)
+	before, err := c.payload(o.key.Partner, original)
 	if err != nil {
 		return err
 	}

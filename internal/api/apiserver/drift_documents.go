@@ -28,7 +28,15 @@ type versionPair struct {
 func (c *call) compareVersions(a *dedup.Alert, k *dedup.Key, digest [32]byte, details payees, out *api.DriftDetail) error {
 	c.comparing.free()
 	later := k.Find(digest)
-	carried, complete, err := c.comparableIn(a.Partner, later)
+	var carried []gateway.Carried
+	var complete bool
+	var err error
+	if selectsFromBatch(later, out) {
+		carried, err = c.selectedIn(a.Partner, later, out)
+		carried = slices.DeleteFunc(carried, func(m gateway.Carried) bool { return !isComparable(m) })
+	} else {
+		carried, complete, err = c.comparableIn(a.Partner, later)
+	}
 	if err != nil || len(carried) == 0 {
 		return err
 	}
@@ -67,13 +75,17 @@ func (c *call) comparableIn(partner string, v *dedup.Variant) (carried []gateway
 	}
 	complete = true
 	unread := c.api.Gateway.Carries(partner, text, func(m gateway.Carried) {
-		if m.Document == nil || m.Document.Class == documents.ClassGeneric {
+		if !isComparable(m) {
 			complete = false
 		} else {
 			carried = append(carried, m)
 		}
 	})
 	return carried, complete && unread == nil, nil
+}
+
+func isComparable(m gateway.Carried) bool {
+	return m.Document != nil && m.Document.Class != documents.ClassGeneric
 }
 
 // heldPairs pairs the documents that an alert holds with their stored originals.

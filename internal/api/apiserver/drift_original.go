@@ -22,18 +22,33 @@ import (
 // whose originals are looked for.
 const maxUncompared = 50
 
-// original finds what the payload later differs from: the variant that the alert names, or,
-// where a document came again, the interchange of the one that stands. left says what a
-// comparison of the two leaves out.
-// If the original is in another format, out receives a comparison of business facts.
-func (c *call) original(a *dedup.Alert, k *dedup.Key, later *dedup.Variant, text []byte, out *api.DriftDetail) (v *dedup.Variant, of dedup.Ref, left string, err error) {
+// driftOriginal is the payload from which a later one differs.
+type driftOriginal struct {
+	variant *dedup.Variant // nil if it is unknown
+	key     dedup.Ref
+	left    string // what a comparison of the two leaves out
+	message int    // the index of the first held document's original
+}
+
+func (o driftOriginal) reference() *api.MessageRef {
+	if o.variant == nil {
+		return nil
+	}
+	return &api.MessageRef{Partner: o.key.Partner, MessageID: o.key.ID, SHA256: hexOf(o.variant.SHA256),
+		Self: api.MessagePath(o.key.Partner, o.key.ID)}
+}
+
+// original finds what the payload later, with the given text, differs from: the variant that the alert names or, for a held
+// document, the interchange of its original. If the original is in another format, out receives a comparison of business facts.
+func (c *call) original(a *dedup.Alert, k *dedup.Key, later *dedup.Variant, text []byte, out *api.DriftDetail) (driftOriginal, error) {
 	if a.Kind == dedup.KindDocument {
-		return c.originalOfHeld(a, later, text, out)
+		return c.originalOfHeld(a, later, func(each func(gateway.Carried)) error { return c.api.Gateway.Carries(a.Partner, text, each) }, out)
 	}
+	o := driftOriginal{key: k.Ref}
 	if len(a.Original) == 32 {
-		v = k.Find([32]byte(a.Original))
+		o.variant = k.Find([32]byte(a.Original))
 	}
-	return v, k.Ref, "", nil
+	return o, nil
 }
 
 // withoutOriginals reports whether the documents were held for reasons that involve no stored document.
@@ -74,11 +89,12 @@ func (c *call) wholeDocument(d *documents.Stored, limit int64) (*documents.Docum
 	return &whole.Document, nil
 }
 
-// originalOfHeld takes the first original of a held document that is known.
-func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte, out *api.DriftDetail) (v *dedup.Variant, of dedup.Ref, left string, err error) {
+// originalOfHeld takes the first original of a held document that is known. carries reads the messages of later.
+func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, carries func(each func(gateway.Carried)) error,
+	out *api.DriftDetail) (o driftOriginal, _ error) {
 	var held []gateway.Carried
 	var names, rest []string
-	unread := c.api.Gateway.Carries(a.Partner, text, func(m gateway.Carried) {
+	unread := carries(func(m gateway.Carried) {
 		if m.Document != nil && m.Document.Class != a.HeldClass() { // another alert's
 			return
 		}
@@ -99,26 +115,28 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 	for _, m := range held {
 		d, err := c.standingFor(a, m.Index, m.Document, recordedOriginal(out, m.Index))
 		if err != nil {
-			return nil, of, "", err
+			return o, err
 		}
 		otherFormat := d != nil && documents.FormatOf(d.MessageType) != documents.FormatOf(m.Document.MessageType)
 		byFacts := otherFormat && d.Class != documents.ClassGeneric && (!found || pairs != nil)
 		if byFacts { // the stored document is compared, so the original payload is not needed
 			before, err := c.wholeDocument(d, math.MaxInt64)
 			if err != nil {
-				return nil, of, "", err
+				return o, err
 			}
 			pairs = append(pairs, identity.Pair{Before: identity.Of(before), After: identity.Of(m.Document),
 				Reference: m.Reference})
 		}
-		if d != nil && v == nil && (byFacts || pairs == nil) {
-			of = dedup.Ref{Partner: d.Partner, ID: d.MessageID}
-			k, err := c.api.Inbox.Get(c.ctx(), of)
+		if d != nil && o.variant == nil && (byFacts || pairs == nil) {
+			o.key = dedup.Ref{Partner: d.Partner, ID: d.MessageID}
+			o.message = d.MessageIndex
+			k, err := c.api.Inbox.Get(c.ctx(), o.key)
 			if err != nil {
-				return nil, of, "", err
+				return o, err
 			}
-			v = variantThatBrought(k, d)
+			o.variant = variantThatBrought(k, d)
 		}
+		v := o.variant
 		found = v != nil
 		if !byFacts && (pairs != nil || d == nil || v == nil || v.SHA256 == later.SHA256 || !carriesDocument(v, d)) {
 			names = append(names, carriedName(m))
@@ -128,9 +146,9 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, text []byte,
 		out.Comparison = identity.Comparison(pairs[0].Before.Format, pairs[0].After.Format, pairs)
 	}
 	if names = append(names, rest...); len(names) > 0 {
-		left = locale.Say("compared.held", uncompared(names))
+		o.left = locale.Say("compared.held", uncompared(names))
 	}
-	return v, of, left, nil
+	return o, nil
 }
 
 // recordedOriginal returns the document that a held message was compared with, or nil if none was recorded.

@@ -39,20 +39,29 @@ func (c *call) addDecisions(k *dedup.Key, v *dedup.Variant, from int, listed []a
 
 // heldDecisions returns the recorded decisions on the first messages that an alert holds or has held.
 func (c *call) heldDecisions(a *dedup.Alert, k *dedup.Key, variant [32]byte, selected []int) (held []api.DocumentDecision, err error) {
-	const pageSize = 1000
+	if a.Kind != dedup.KindDocument {
+		return nil, nil
+	}
 	v := k.Find(variant)
-	for from := 0; a.Kind == dedup.KindDocument && len(held) < maxMessages; {
+	add := func(d *dedup.DocumentDecision) {
+		wasHeld := d.HeldBy != "" || d.Action == posting.Hold.String()
+		if wasHeld && d.Class == cmp.Or(a.HeldClass(), d.Class) && len(held) < maxMessages && !outdated(d, v) {
+			held = append(held, *decisionOf(d))
+		}
+	}
+	if len(selected) > 0 {
+		err := dedup.EachDecision(c.ctx(), c.api.Inbox.Pool, k.Ref, variant, slices.Sorted(slices.Values(selected)), add)
+		return held, err
+	}
+	const pageSize = 1000
+	for from := 0; len(held) < maxMessages; {
 		page, err := dedup.DocumentDecisions(c.ctx(), c.api.Inbox.Pool, k.Ref, variant, from, pageSize)
 		if err != nil {
 			return nil, err
 		}
-		for _, d := range page {
-			wasHeld := d.HeldBy != "" || d.Action == posting.Hold.String()
-			isSelected := len(selected) == 0 || slices.Contains(selected, d.Message)
-			if wasHeld && isSelected && d.Class == cmp.Or(a.HeldClass(), d.Class) && len(held) < maxMessages && !outdated(&d, v) {
-				held = append(held, *decisionOf(&d))
-			}
-			from = d.Message + 1
+		for i := range page {
+			add(&page[i])
+			from = page[i].Message + 1
 		}
 		if len(page) < pageSize {
 			break

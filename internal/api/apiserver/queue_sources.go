@@ -17,6 +17,10 @@ const (
 	itemsPerLoad = 100
 	// messagesPerRequest bounds the descriptions that one request reads of payloads with many messages.
 	messagesPerRequest = 100_000
+
+	// briefCacheBytes bounds the cache of those descriptions, and briefSize estimates one without its texts.
+	briefCacheBytes = 8 << 20
+	briefSize       = 200
 )
 
 // subjectReader reads the subjects for one request.
@@ -131,12 +135,16 @@ func (r *subjectReader) messagesIn(k *dedup.Key, digest [32]byte) (docs []docume
 	if p == nil || !p.Readable { // a sum of some of the documents would mislead
 		return nil, nil
 	}
+	if cached, found := r.api.briefs.Get(p.Payload); found {
+		return slices.Clone(cached), nil
+	}
 	if p.Loaded() == nil {
 		if r.messagesRead >= messagesPerRequest {
 			return nil, nil
 		}
 		r.messagesRead += p.Messages
 	}
+	size := 0
 	err = p.Each(r.ctx(), r.api.Gateway.Pool, func(m *held.Message) error {
 		d := documentBrief{number: cmp.Or(m.Numbers...), unmapped: true}
 		if m.Document != nil {
@@ -144,8 +152,12 @@ func (r *subjectReader) messagesIn(k *dedup.Key, digest [32]byte) (docs []docume
 		}
 		d.index, d.amount = m.Index, m.Owed
 		docs = append(docs, d)
+		size += briefSize + len(d.number) + len(d.supplier)
 		return nil
 	})
+	if err == nil && p.Loaded() == nil {
+		r.api.briefs.Put(p.Payload, slices.Clone(docs), size, briefCacheBytes)
+	}
 	return docs, err
 }
 

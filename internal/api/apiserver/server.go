@@ -13,6 +13,8 @@ import (
 	"github.com/edigw/edigw/internal/api/invoicequeue"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/inbound/held"
+	"github.com/edigw/edigw/internal/platform/lru"
 )
 
 // Server serves the routes of the API.
@@ -23,11 +25,12 @@ type Server struct {
 	overviews    overviews
 	problems     totalsCache
 	sentSubjects sentSubjects
-	foreseeing   sync.Mutex    // allows one purge preview at a time
-	counting     sync.Mutex    // allows one inventory at a time
-	outlining    sync.Mutex    // allows one payload to be split into segments at a time
-	tries        tries         // failed authentications
-	unread, pace time.Duration // body timeouts; 0 selects the defaults
+	briefs       lru.Cache[held.Payload, []documentBrief] // of payloads with many messages
+	foreseeing   sync.Mutex                               // allows one purge preview at a time
+	counting     sync.Mutex                               // allows one inventory at a time
+	outlining    sync.Mutex                               // allows one payload to be split into segments at a time
+	tries        tries                                    // failed authentications
+	unread, pace time.Duration                            // body timeouts; 0 selects the defaults
 }
 
 // New returns a server that works on the given services.

@@ -164,6 +164,8 @@ type Services struct {
 	Record func(ctx context.Context, e accounts.Entry) error
 	// Compare returns the differences between two payloads. original is nil if it has been purged.
 	Compare func(original, later []byte) *compare.Result
+	// Names returns the dictionaries of a syntax, for a comparison.
+	Names func(syntax string) compare.Names
 
 	// ConsoleURL returns the public URL of this listener, without a trailing slash.
 	ConsoleURL func() string

@@ -99,7 +99,7 @@ func CompareFirst(original, later []byte) *compare.Result {
 	}
 	if original == nil {
 		b := side(later, nil)
-		return compare.Diff(nil, b, namesOf(syntaxOf(b)))
+		return compare.Diff(nil, b, NamesOf(syntaxOf(b)))
 	}
 	a := side(original, nil)
 	b := side(later, []*compare.Interchange{a})

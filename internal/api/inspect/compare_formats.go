@@ -81,7 +81,7 @@ func diff(a, b *factReader, x, y *compare.Interchange) (*compare.Result, error) 
 			return r, nil
 		}
 	}
-	return compare.Diff(x, y, namesOf(syntaxOf(x, y))), nil
+	return compare.Diff(x, y, NamesOf(syntaxOf(x, y))), nil
 }
 
 func pairingKey(d mapped) [2]string { return [2]string{d.Class, documents.NumberForms(d.Number)[0]} }

@@ -8,8 +8,8 @@ import (
 	"github.com/edigw/edigw/x12"
 )
 
-// namesOf returns the segment, element and code dictionaries of a syntax.
-func namesOf(syntax string) compare.Names {
+// NamesOf returns the segment, element and code dictionaries of a syntax.
+func NamesOf(syntax string) compare.Names {
 	if syntax == edi.SyntaxXML { // elements are named by their tags
 		return compare.Names{}
 	}
@@ -39,7 +39,7 @@ func segmentTitle(n compare.Names, tag string) string {
 
 // locationTitle names the element at a location, or else the segment.
 func locationTitle(syntax string, l edi.Location) string {
-	n := namesOf(syntax)
+	n := NamesOf(syntax)
 	if l.Tag == "" {
 		return ""
 	}

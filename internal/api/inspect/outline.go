@@ -172,7 +172,7 @@ func (o *outliner) between(ic *edi.Interchange, at int64) (row api.OutlineSegmen
 	switch {
 	case ic.Syntax == "":
 	case at == ic.Offset && bytes.HasPrefix(rest, []byte("UNA")): // ISO 9735-1 annex A: UNA holds delimiters, not values
-		row.Tag, row.Name = "UNA", namesOf(ic.Syntax).Segment("UNA")
+		row.Tag, row.Name = "UNA", NamesOf(ic.Syntax).Segment("UNA")
 	case rest[n-1] == ic.Delimiters.Terminator:
 		lexer := edi.NewLexer(ic.Delimiters, func(b []byte) string { return string(visibleRunes(b)) })
 		lexer.Window(rest[:n], at)

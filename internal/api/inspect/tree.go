@@ -42,7 +42,7 @@ type value struct {
 
 // segmentsOf returns a message's segments with their names. places may be nil.
 func segmentsOf(syntax string, b *edi.Body, places []structure.Place) []*segment {
-	n := namesOf(syntax)
+	n := NamesOf(syntax)
 	list := make([]*segment, 0, b.Len())
 	for i := range b.Segments {
 		s := &b.Segments[i]

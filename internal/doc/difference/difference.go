@@ -36,11 +36,13 @@ type Difference struct {
 }
 
 // Key is equal for the differences that are one row, however many documents have them.
-func (d Difference) Key() string {
+func (d Difference) Key() string { return fmt.Sprintf("%q", d.keyParts()) }
+
+func (d Difference) keyParts() []string {
 	if d.Shape != "" {
-		return fmt.Sprintf("%q", []string{d.Shape, d.Class})
+		return []string{d.Shape, d.Class}
 	}
-	return fmt.Sprintf("%q", []string{d.Words, d.Digest, d.Partner, d.Class})
+	return []string{d.Words, d.Digest, d.Partner, d.Class}
 }
 
 // Known reports whether the same fields differ in all documents, and nothing else does.

@@ -38,8 +38,19 @@ type Table struct {
 	caused   int  // the documents with a change from which totals follow
 
 	groups   []*Group
-	byField  map[string]*Group
-	variants map[string]int // the position in its group, by field and values
+	byField  map[groupKey]*Group
+	variants map[variantKey]int // the position in its group
+}
+
+type groupKey struct {
+	field   string // see change.id
+	follows bool
+}
+
+type variantKey struct {
+	groupKey
+	first  Value
+	others string // the values of further lines
 }
 
 // Group lists the documents in which one field has changed.
@@ -76,8 +87,8 @@ func (t *Table) Add(number string, d Difference) {
 	switch {
 	case t.numbers == nil:
 		t.shared, t.class = d, d.Class
-		t.byField, t.variants = map[string]*Group{}, map[string]int{}
-	case t.shared.Known() && d.Known() && t.shared.Key() == d.Key():
+		t.byField, t.variants = map[groupKey]*Group{}, map[variantKey]int{}
+	case t.shared.Known() && d.Known() && slices.Equal(t.shared.keyParts(), d.keyParts()):
 		t.shared = t.shared.Merge(d)
 	default:
 		t.shared = Difference{}
@@ -92,10 +103,10 @@ func (t *Table) Add(number string, d Difference) {
 	if slices.ContainsFunc(changes, func(c change) bool { return c.field.changesTotals() }) {
 		t.caused++
 	}
-	var ids []string
-	byField := map[string][]change{}
+	var ids []groupKey
+	byField := map[groupKey][]change{}
 	for _, c := range changes {
-		id := fmt.Sprint(c.id, c.follows)
+		id := groupKey{c.id, c.follows}
 		if byField[id] == nil {
 			ids = append(ids, id)
 		}
@@ -122,7 +133,7 @@ func (t *Table) ExplainsAmounts(v Variant) bool {
 }
 
 // addField adds the changes of one field in the next document.
-func (t *Table) addField(id string, changes []change) {
+func (t *Table) addField(id groupKey, changes []change) {
 	g := t.byField[id]
 	if g == nil {
 		g = &Group{Follows: changes[0].follows}
@@ -134,7 +145,10 @@ func (t *Table) addField(id string, changes []change) {
 		v.Values = append(v.Values, c.value)
 		v.field = v.field.commonWith(c.field)
 	}
-	key := fmt.Sprintf("%s %q", id, v.Values)
+	key := variantKey{groupKey: id, first: v.Values[0]}
+	if len(v.Values) > 1 {
+		key.others = fmt.Sprintf("%q", v.Values[1:])
+	}
 	i, known := t.variants[key]
 	if !known {
 		i = len(g.Variants)

@@ -393,7 +393,7 @@ func (m *matcher) wholeFacts(p post, summary *identity.Facts) (*identity.Facts, 
 }
 
 func (p post) document() (*documents.Document, error) {
-	if p.Identities.file == nil {
+	if !p.Identities.isEncoded() {
 		return p.Identities.docs[p.i], nil
 	}
 	return p.Messages.ParseAgain(p.i)

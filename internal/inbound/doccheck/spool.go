@@ -23,6 +23,8 @@ type Identities struct {
 
 	shipmentKeys int // in all summaries
 
+	compact []byte // the records, instead of a file
+
 	file  *Spool
 	first int64   // file offset of the first record
 	ends  []int64 // file offset of the end of each record
@@ -78,11 +80,7 @@ func (x *Identities) Add(m Identity) error {
 		return nil
 	}
 	f := x.file
-	f.record = id.append(f.record[:0])
-	if d != nil {
-		profile := d.Profile()
-		f.record = profile.Append(summary.AppendSummary(f.record))
-	}
+	f.record = Identity{id, summary, d}.append(f.record[:0])
 	f.size += int64(len(f.record))
 	x.ends = append(x.ends, f.size)
 	if _, err := f.writer.Write(f.record); err != nil {
@@ -90,6 +88,39 @@ func (x *Identities) Add(m Identity) error {
 	}
 	return nil
 }
+
+// append appends the record of m to b.
+func (m Identity) append(b []byte) []byte {
+	if b = m.digests.append(b); m.doc != nil {
+		profile := m.doc.Profile()
+		b = profile.Append(m.summary.AppendSummary(b))
+	}
+	return b
+}
+
+// Compact returns a copy that refers to neither documents nor a file, and its size in bytes. The copy is safe for
+// concurrent use, and nothing may be added to it. It is nil if it would be larger than limit.
+func (x *Identities) Compact(limit int) (*Identities, int, error) {
+	var c Identities
+	for i := range x.len() {
+		if x.isEncoded() {
+			record, err := x.record(i)
+			if err != nil {
+				return nil, 0, err
+			}
+			c.compact = append(c.compact, record...)
+		} else {
+			c.compact = Identity{x.kept[i], x.summaries[i], x.docs[i]}.append(c.compact)
+		}
+		if len(c.compact) > limit {
+			return nil, 0, nil
+		}
+		c.ends = append(c.ends, int64(len(c.compact)))
+	}
+	return &c, cap(c.compact) + 8*cap(c.ends), nil
+}
+
+func (x *Identities) isEncoded() bool { return x.ends != nil }
 
 // Flush must be called after the last Add.
 func (x *Identities) Flush() error {
@@ -104,7 +135,7 @@ func (x *Identities) Flush() error {
 
 // at returns the digests of message i.
 func (x *Identities) at(i int) (id digests, err error) {
-	if x.file == nil {
+	if !x.isEncoded() {
 		return x.kept[i], nil
 	}
 	b, err := x.record(i)
@@ -116,7 +147,7 @@ func (x *Identities) at(i int) (id digests, err error) {
 
 // summary returns the summary of message i, which must have a document. The caller must not change it.
 func (x *Identities) summary(i int) (*identity.Facts, error) {
-	if x.file == nil {
+	if !x.isEncoded() {
 		return x.summaries[i], nil
 	}
 	b, err := x.record(i)
@@ -129,7 +160,7 @@ func (x *Identities) summary(i int) (*identity.Facts, error) {
 
 // Profile returns the profile of message i, which must have a document.
 func (x *Identities) Profile(i int) (documents.Profile, error) {
-	if x.file == nil {
+	if !x.isEncoded() {
 		return x.docs[i].Profile(), nil
 	}
 	b, err := x.record(i)
@@ -153,6 +184,9 @@ func (x *Identities) start(i int) int64 {
 // record returns the encoded record of message i. It is valid until the next call.
 func (x *Identities) record(i int) ([]byte, error) {
 	f, start, end := x.file, x.start(i), x.ends[i]
+	if f == nil {
+		return x.compact[start:end:end], nil
+	}
 	if buffered := f.from + int64(len(f.buf)); start < f.from || end > buffered {
 		size := end - start
 		if start >= f.from && start <= buffered { // sequential

@@ -237,6 +237,7 @@ func New(t *testing.T) *Rig {
 			return habits.Dismiss(p, id, person, reason, time.Now(), uuid.Must(uuid.NewV7()))
 		},
 		ConsoleURL: func() string { return "http://example.com" }, Client: func(r *http.Request) string { return netip.MustParseAddrPort(r.RemoteAddr).Addr().String() },
+		Names:   func(string) compare.Names { return compare.Names{} },
 		Compare: CompareTexts, Metrics: http.NotFoundHandler(), PublicMetrics: http.NotFoundHandler(), Version: "test", Log: log,
 	}
 	r.Services.Outline = func(_ *partners.Partner, text []byte, from int64) (*api.Outline, error) { // the first segment, as text
