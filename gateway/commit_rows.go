@@ -54,7 +54,6 @@ func (g *Gateway) deliveryRows(pl *plan, r *Receipt) (*rowSet, error) {
 			Receipt: r.Rendered.Body, Answer: parts, Binding: pl.in.Binding,
 		})
 	}
-	pl.in.written = s.acks
 	return s, nil
 }
 

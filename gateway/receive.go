@@ -88,7 +88,6 @@ func (g *Gateway) Receive(ctx context.Context, d *Delivery) (*Receipt, error) {
 		if err != nil {
 			return nil, err
 		}
-		g.cacheResponse(in)
 		g.wakeDeferredWorkers(in)
 		return in.outcome(r)
 	})

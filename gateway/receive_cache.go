@@ -18,6 +18,8 @@ import (
 // responseCache caches the keys and acknowledgements of accepted deliveries, so that a flood of retries is answered
 // without the database. It holds only what rules T3 and I2 answer, which never changes. An interchange with a held
 // message is not cached, because a decision on that message changes its response.
+//
+// A delivery is cached at its first retry. Most have none, and their entries would only add to the collector's work.
 type responseCache struct {
 	mu      sync.Mutex
 	entries map[cacheKey]*cacheEntry
@@ -91,7 +93,7 @@ func (g *Gateway) answerDuplicateFromCache(ctx context.Context, d *Delivery, key
 	return g.repeatReceipt(ctx, in, e.kept())
 }
 
-// cacheResponse caches a delivery if it was accepted and all its acknowledgements are in memory.
+// cacheResponse caches a repeated delivery if it was accepted and all its acknowledgements are in memory.
 func (g *Gateway) cacheResponse(in *deliveryState) {
 	if g.Recent == 0 || in.cacheKey == (cacheKey{}) || !in.matchesFirstVariants() || len(in.keys) > 1+len(in.parts) {
 		return
@@ -106,9 +108,6 @@ func (g *Gateway) cacheResponse(in *deliveryState) {
 			return
 		}
 		e.bytes += cachedKeySize + int64(len(k.Variants[0].Messages))*cachedMessageSize
-	}
-	for _, a := range in.written {
-		e.acks[a.ID] = a
 	}
 	for _, a := range e.acks {
 		e.bytes += int64(len(a.Receipt) + len(a.Answer) + len(a.Functional) + len(a.Binding) + a.Fields.Size())

@@ -31,8 +31,9 @@ func TestResponseCache(t *testing.T) {
 	}
 	first := interchange("R1", message{number: "N1"})
 	was := send("id-1", first)
+	send("id-1", first)
 
-	t.Run("a duplicate of a recent delivery makes no query", func(t *testing.T) {
+	t.Run("the second retry of a delivery makes no query", func(t *testing.T) {
 		var again *gateway.Receipt
 		if n := trips(func() { again = send("id-1", first) }); n != 0 {
 			t.Errorf("%d round trips", n)
@@ -43,7 +44,7 @@ func TestResponseCache(t *testing.T) {
 	})
 	t.Run("it is journalled like any other", func(t *testing.T) {
 		r.Later.Flush(t.Context())
-		if n := r.count(`select count(*) from delivery where verdict = 'duplicate' and ack_id is not null`); n != 1 {
+		if n := r.count(`select count(*) from delivery where verdict = 'duplicate' and ack_id is not null`); n != 2 {
 			t.Errorf("%d rows", n)
 		}
 	})
@@ -65,6 +66,7 @@ func TestResponseCache(t *testing.T) {
 	t.Run("without a transport id the interchange's key is enough", func(t *testing.T) {
 		text := interchange("R2", message{number: "N2"})
 		one := send("", text)
+		send("", text)
 		var again *gateway.Receipt
 		if n := trips(func() { again = send("", text) }); n != 0 || string(again.Rendered.Body) != string(one.Rendered.Body) {
 			t.Errorf("%d round trips, %s", n, again.Rendered.Body)
@@ -73,10 +75,12 @@ func TestResponseCache(t *testing.T) {
 	t.Run("deliveries without a digest do not share an entry", func(t *testing.T) {
 		for _, reference := range []string{"UNDIGESTED1", "UNDIGESTED2"} {
 			text := r.text(interchange(reference, message{number: reference}))
-			rec, err := r.Receive(t.Context(), &gateway.Delivery{Transport: "http", Partner: r.by["acme"],
-				Payload: edi.Bytes([]byte(text)), Received: time.Now(), Render: render})
-			if err != nil || rec.Verdict != gateway.First {
-				t.Errorf("%s: got %+v, %v", reference, rec, err)
+			for _, want := range []gateway.Verdict{gateway.First, gateway.Duplicate} {
+				rec, err := r.Receive(t.Context(), &gateway.Delivery{Transport: "http", Partner: r.by["acme"],
+					Payload: edi.Bytes([]byte(text)), Received: time.Now(), Render: render})
+				if err != nil || rec.Verdict != want {
+					t.Errorf("%s: got %+v, %v", reference, rec, err)
+				}
 			}
 		}
 	})
@@ -95,6 +99,7 @@ func TestResponseCache(t *testing.T) {
 	})
 	t.Run("a rejection is not cached", func(t *testing.T) {
 		text := interchange("R3", message{number: "N3", bad: "count"})
+		send("id-3", text)
 		send("id-3", text)
 		if n := trips(func() { send("id-3", text) }); n == 0 {
 			t.Error("no round trip")
@@ -137,6 +142,7 @@ func TestResponseCache(t *testing.T) {
 		r.Recent = 32 << 10
 		text := func(i int) string { return interchange(fmt.Sprintf("F%d", i), message{number: fmt.Sprintf("F%d", i)}) }
 		for i := range 40 {
+			send("", text(i))
 			send("", text(i))
 		}
 		if n := trips(func() { send("", text(39)) }); n != 0 {

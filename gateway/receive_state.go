@@ -49,7 +49,6 @@ type deliveryState struct {
 	hasFormerKey       bool               // key was replaced by one of FormerTransportIDs
 	assumedNew         bool               // the lookup was skipped; see expectsNewKeys
 	purged             []dedup.Ref        // keys that the transport ID carried but that no longer exist
-	written            []*journal.Acknowledgement
 	trace              commitTrace
 
 	waitBudget *time.Duration         // remaining time to wait for local resources; nil unless mode.isLimited

@@ -94,6 +94,7 @@ func (g *Guard) client(timeout time.Duration, secure *tls.Config) *http.Client {
 		DialContext: g.dialHTTP, Proxy: nil, // with Proxy, the policy would check only the proxy's address
 		TLSClientConfig: secure, TLSHandshakeTimeout: 10 * time.Second, ForceAttemptHTTP2: true,
 		MaxIdleConnsPerHost: 64, IdleConnTimeout: 90 * time.Second, MaxResponseHeaderBytes: 64 << 10, DisableCompression: true,
+		WriteBufferSize: 32 << 10, // an event with its document then takes one write
 	}
 	return &http.Client{Transport: httppool.New(transport), Timeout: timeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}

@@ -64,11 +64,12 @@ func (e eventDocuments) readAhead(ctx context.Context, next []*outbox.Record) {
 			return docread.ErrFull
 		}
 		d.State = d.PublishedState()
-		document, err := json.Marshal(d) // in docread.EventStyle
-		if err == nil {
-			events[i].Data = slices.Concat(start, document, []byte("}"))
+		data := bytes.NewBuffer(slices.Clip(start))
+		if err := json.NewEncoder(data).Encode(d); err != nil { // in docread.EventStyle
+			return err
 		}
-		return err
+		events[i].Data = append(bytes.TrimSuffix(data.Bytes(), []byte("\n")), '}')
+		return nil
 	})
 }
 

@@ -4,6 +4,8 @@ import (
 	_ "embed"
 	"net/http"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/edigw/edigw/internal/api/apischema"
 )
@@ -34,11 +36,22 @@ var schemaRoutes = []Route{{
 //go:embed openapi.json
 var openAPIText []byte
 
-var (
-	// strictDocument validates request bodies, so they cannot disagree with the OpenAPI document.
-	strictDocument = sync.OnceValues(func() (*apischema.Document, error) { return apischema.Parse(openAPIText) })
-	servedDocument = sync.OnceValues(func() ([]byte, error) { return withExamples(openAPIText, examplesText) })
-)
+var servedDocument = sync.OnceValues(func() ([]byte, error) { return withExamples(openAPIText, examplesText) })
+
+// parsedDocument is kept for only a minute, because the garbage collector would mark its 100,000 objects in every cycle.
+var parsedDocument atomic.Pointer[apischema.Document]
+
+// strictDocument validates request bodies, so they cannot disagree with the OpenAPI document.
+func strictDocument() (*apischema.Document, error) {
+	if d := parsedDocument.Load(); d != nil {
+		return d, nil
+	}
+	d, err := apischema.Parse(openAPIText)
+	if parsedDocument.CompareAndSwap(nil, d) {
+		time.AfterFunc(time.Minute, func() { parsedDocument.Store(nil) })
+	}
+	return d, err
+}
 
 func (c *call) openAPI() error {
 	text, err := servedDocument()
