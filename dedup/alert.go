@@ -54,7 +54,8 @@ type parsedDetail struct {
 	heldDetail
 	Review
 	History
-	DigestsSeen int `json:"digests_seen"`
+	DigestsSeen int             `json:"digests_seen"`
+	Difference  json.RawMessage `json:"difference"`
 }
 
 // heldDetail is the Detail of an alert of kind document.
@@ -277,6 +278,9 @@ func QueueCopySeen(b *pgx.Batch, partner string, alert uuid.UUID, key string) {
 // DigestsSeen returns the number of payloads in the alert. The Digests field lists only the first 50 and the last 50 of
 // them.
 func (a *Alert) DigestsSeen() int { return cmp.Or(a.detail().DigestsSeen, len(a.Digests)) }
+
+// Difference returns the element "difference" of the alert's detail, or nil. See package difference.
+func (a *Alert) Difference() json.RawMessage { return a.detail().Difference }
 
 // Classes returns the drift class of each entry of Digests.
 func (a *Alert) Classes() []string { return slices.Clone(a.detail().Classes) }

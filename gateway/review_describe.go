@@ -80,7 +80,7 @@ func (g *Gateway) describeAgain(ctx context.Context, id uuid.UUID, decided bool)
 	if err != nil || !a.Undecided() {
 		return err
 	}
-	stored, ref := difference.In(a.Detail), dedup.Ref{Partner: a.Partner, ID: a.MessageID}
+	stored, ref := difference.Decode(a.Difference()), dedup.Ref{Partner: a.Partner, ID: a.MessageID}
 	if stored.Partner != "" || stored.Number != "" { // it is no comparison by segment
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/edi"
@@ -170,22 +171,19 @@ func monthOf(ctx context.Context, q Rower, partner string, payload uuid.UUID) (t
 func readPayload(ctx context.Context, q Rower, partner string, payload uuid.UUID, month time.Time, offset, length int64) ([]byte, error) {
 	first, last := offset/ChunkSize, (offset+max(length, 1)-1)/ChunkSize
 	rows, err := q.Query(ctx, `
-		select body from payload
+		select substring(substring(body for least($7::int8 - seq * $8::int8, $8)::int4) from greatest($6::int8 - seq * $8, 0)::int4 + 1)
+		from payload
 		where partner_id = $1 and payload_id = $2 and purge_month = $3 and seq between $4 and $5
-		order by seq`, partner, payload, month, first, last)
+		order by seq`, partner, payload, month, first, last, offset, offset+length, int64(ChunkSize))
 	if err != nil {
 		return nil, fmt.Errorf("read payload: %w", err)
 	}
 	body := make([]byte, 0, length)
-	skip, n := offset-first*ChunkSize, 0
-	var chunk []byte
-	_, err = pgx.ForEachRow(rows, []any{&chunk}, func() error {
+	n := 0
+	var part pgtype.DriverBytes
+	_, err = pgx.ForEachRow(rows, []any{&part}, func() error {
 		n++
-		part := chunk
-		if skip > 0 {
-			part, skip = part[min(skip, int64(len(part))):], 0
-		}
-		body = append(body, part[:min(int64(len(part)), length-int64(len(body)))]...)
+		body = append(body, part...)
 		return nil
 	})
 	if err != nil {

@@ -2,6 +2,7 @@ package journal_test
 
 import (
 	"bytes"
+	"errors"
 	"testing"
 
 	"github.com/google/uuid"
@@ -36,6 +37,11 @@ func TestSpansAreReadAcrossChunks(t *testing.T) {
 	for i := range want {
 		if !bytes.Equal(got[i], want[i]) {
 			t.Errorf("%+v: got %d bytes that start with %.20q", spans[i], len(got[i]), got[i])
+		}
+		s := spans[i]
+		alone, err := journal.ReadPayload(t.Context(), pool, s.Partner, s.Payload, journal.Held, s.Offset, s.Length)
+		if !bytes.Equal(alone, want[i]) || errors.Is(err, journal.ErrPurged) != (want[i] == nil) {
+			t.Errorf("%+v: ReadPayload returned %d bytes and error %v", s, len(alone), err)
 		}
 	}
 }

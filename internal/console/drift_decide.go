@@ -39,7 +39,7 @@ func driftFormOf(a api.AlertItem) (f decisionForm) {
 		}
 	}
 	isNew := func(c decisionChoice) bool { return c.Value == string(gateway.ProcessAsNew) }
-	isAnother := a.Class == string(compare.DifferentDocument) || difference.In(a.Detail).Number != ""
+	isAnother := a.Class == string(compare.DifferentDocument) || difference.Decode(a.Difference()).Number != ""
 	if i := slices.IndexFunc(f.Choices, isNew); i > 0 && isAnother { // refusing it would lose it
 		f.Choices = slices.Concat(f.Choices[i:i+1], f.Choices[:i], f.Choices[i+1:])
 	}

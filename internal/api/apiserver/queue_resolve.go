@@ -182,7 +182,7 @@ func (c *call) decideMember(item queue.Item, asked *api.NewQueueResolution) (api
 	}
 	d := gateway.Decision{Alert: item.Alert.ID, Choice: gateway.Choice(asked.Decision), Digest: item.Alert.Digests[0],
 		Reason: asked.Reason, Note: asked.Note, By: c.person(), DryRun: asked.DryRun}
-	stored := difference.In(item.Alert.Detail)
+	stored := difference.Decode(item.Alert.Difference())
 	if d.Choice == gateway.Replace && stored.Number != "" {
 		return leave("queue.effect.shared_number", nil)
 	}
@@ -273,7 +273,7 @@ func resolutionOf(item queue.Item, r *gateway.Ruling) api.QueueResolution {
 		return api.QueueResolution{Examined: 1}
 	}
 	effect := api.QueueResolution{Examined: 1, Posted: r.Posted, Replaced: r.Replaced, Cancelled: r.Cancelled, Held: r.Held,
-		Names: r.Names, Reversals: r.Reversals, Advices: r.Advices, Difference: queue.DescribeFields(difference.In(item.Alert.Detail))}
+		Names: r.Names, Reversals: r.Reversals, Advices: r.Advices, Difference: queue.DescribeFields(difference.Decode(item.Alert.Difference()))}
 	if r.Notices > 0 && r.Advices == 0 {
 		effect.Untold = 1
 	}
@@ -289,7 +289,7 @@ func resolutionOf(item queue.Item, r *gateway.Ruling) api.QueueResolution {
 // hasStoredDifference reports whether an alert still has the difference of its row, which it has while its originals are in
 // force.
 func (c *call) hasStoredDifference(a *dedup.Alert) (bool, error) {
-	stored, suspicions := difference.In(a.Detail), a.Review().Suspicions
+	stored, suspicions := difference.Decode(a.Difference()), a.Review().Suspicions
 	if stored.Number != "" {
 		return true, nil
 	}

@@ -89,7 +89,7 @@ func (row *differenceRow) describe(s *Search) string {
 // groupByDifference gives a reason to an alert whose whole difference is known, so that those in which the same fields differ
 // are one row. Any other keeps its own row.
 func (s *Search) groupByDifference(rows differenceRows, item *Item, a *dedup.Alert) {
-	d := difference.In(a.Detail)
+	d := difference.Decode(a.Difference())
 	compared := d.Fields != nil && item.PaymentWarning != api.WarnNotCompared
 	if !d.Known() || a.DigestsSeen() != 1 || item.PaymentChange && !compared && (d.Partner == "" || item.Proposed != nil) {
 		return
@@ -136,7 +136,7 @@ func withDeclined(summary string, d *dedup.Declined) string {
 // SummaryOf says which documents of an undecided file have which change, with the exceptions first, as in "Bank account
 // DE89…3000 → GB82…5432 in I33; due date 1 January → 1 February in 40 invoices". It returns "" if the headline says more.
 func SummaryOf(a *dedup.Alert) string {
-	d := difference.In(a.Detail)
+	d := difference.Decode(a.Difference())
 	// After decisions on single messages, d describes only those that were left.
 	keepsException := d.HasException() && len(a.History().Partial) == 0
 	if d.Shares == nil || !a.Undecided() && !keepsException || a.DigestsSeen() != 1 || doubtsOf(a) != nil && !d.HasException() {

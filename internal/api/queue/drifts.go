@@ -52,7 +52,7 @@ func ItemOf(a *dedup.Alert) Item {
 		item.Summary = strings.TrimPrefix(item.Summary, a.HeldClass()+" "+item.Number+" changed: ") // the row shows the number
 	}
 	if strings.HasPrefix(item.Summary, documents.ClassInvoice+" ") {
-		if d := difference.In(a.Detail); d.Credits > 0 && d.Credits == d.Documents {
+		if d := difference.Decode(a.Difference()); d.Credits > 0 && d.Credits == d.Documents {
 			item.Summary = api.HeadlineOfCredit(item.Summary)
 		}
 	}

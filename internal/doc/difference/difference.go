@@ -97,13 +97,12 @@ func (d Difference) Causes() (fields []Field) {
 	return fields
 }
 
-// In returns the difference that is stored in the detail of an alert.
-func In(detail json.RawMessage) Difference {
-	var stored struct{ Difference Difference }
-	if json.Unmarshal(detail, &stored) != nil {
+// Decode returns the difference that AddTo has stored, given that element of the alert's detail.
+func Decode(stored json.RawMessage) (d Difference) {
+	if json.Unmarshal(stored, &d) != nil {
 		return Difference{}
 	}
-	return stored.Difference
+	return d
 }
 
 // AddTo returns the detail of an alert with the difference, unless that says nothing.
