@@ -42,7 +42,10 @@ func (p *process) timeHeldBatch(ctx context.Context, size int) (costs [len(heldO
 		}
 	}
 	var alert string
-	if err := errors.Join(p.await(ctx, allChecked), p.await(ctx, examined),
+	// The report's job lists each held invoice once. That is a cost of receiving, but it would fall into any measurement.
+	reported := fmt.Sprintf(`select count(*) >= %d from invoice_unposted
+		where message_id = (select message_id from drift_alert order by alert_id desc limit 1)`, size)
+	if err := errors.Join(p.await(ctx, allChecked), p.await(ctx, examined), p.await(ctx, reported),
 		p.site.Pool.QueryRow(ctx, `select alert_id::text from drift_alert order by alert_id desc limit 1`).Scan(&alert)); err != nil {
 		return costs, err
 	}
