@@ -286,11 +286,19 @@ func listFindings(out *InterchangeReceipt, pl *plan, r *result) {
 			if p.ids.CopyDigest(i) == c.Content && c.Kind != dedup.KindTransport && c.MessageID != r.key.ID {
 				c.reported = true
 				add(i, &edi.Error{Code: "possible_copy", Severity: edi.SeverityWarning,
-					Text:     fmt.Sprintf("Document %s has the same content as a document that is held for review.", numberOf(p, i)),
+					Text:     fmt.Sprintf("Document %s has the same content as a document that is held for review.", identifiedNumber(p, i)),
 					Location: edi.Location{Offset: p.ic.Messages[i].Offset, Segment: 1}})
 			}
 		}
 	}
+}
+
+// identifiedNumber is like numberOf for a message that has an identity, and also works if its document is not in memory.
+func identifiedNumber(p *part, i int) string {
+	if profile, err := p.ids.Profile(i); err == nil && profile.Number != "" {
+		return profile.Number
+	}
+	return numberOf(p, i)
 }
 
 func numberOf(p *part, i int) string {

@@ -21,11 +21,7 @@ func (r *result) keyFinding(i int) *edi.Error {
 	if note.Code() == "" {
 		return nil
 	}
-	number := numberOf(r.p, i)
-	if profile, err := r.p.ids.Profile(i); err == nil && profile.Number != "" {
-		number = profile.Number
-	}
-	return &edi.Error{Code: note.Code(), Severity: edi.SeverityWarning, Text: note.Text(number),
+	return &edi.Error{Code: note.Code(), Severity: edi.SeverityWarning, Text: note.Text(identifiedNumber(r.p, i)),
 		Location: edi.Location{Offset: r.p.ic.Messages[i].Offset, Segment: 1}}
 }
 

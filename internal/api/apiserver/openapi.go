@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/edigw/edigw/internal/api/apischema"
@@ -39,18 +38,25 @@ var openAPIText []byte
 var servedDocument = sync.OnceValues(func() ([]byte, error) { return withExamples(openAPIText, examplesText) })
 
 // parsedDocument is kept for only a minute, because the garbage collector would mark its 100,000 objects in every cycle.
-var parsedDocument atomic.Pointer[apischema.Document]
+var parsedDocument struct {
+	sync.Mutex
+	*apischema.Document
+}
 
 // strictDocument validates request bodies, so they cannot disagree with the OpenAPI document.
-func strictDocument() (*apischema.Document, error) {
-	if d := parsedDocument.Load(); d != nil {
-		return d, nil
+func strictDocument() (_ *apischema.Document, err error) {
+	p := &parsedDocument
+	p.Lock()
+	defer p.Unlock()
+	if p.Document == nil {
+		p.Document, err = apischema.Parse(openAPIText)
+		time.AfterFunc(time.Minute, func() {
+			p.Lock()
+			defer p.Unlock()
+			p.Document = nil
+		})
 	}
-	d, err := apischema.Parse(openAPIText)
-	if parsedDocument.CompareAndSwap(nil, d) {
-		time.AfterFunc(time.Minute, func() { parsedDocument.Store(nil) })
-	}
-	return d, err
+	return p.Document, err
 }
 
 func (c *call) openAPI() error {

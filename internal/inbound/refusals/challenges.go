@@ -22,10 +22,10 @@ type challenge struct {
 func (l *Log) awaitAnswer(r *Refusal, header string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.challenges = slices.DeleteFunc(l.challenges, func(c challenge) bool { return r.Last.Sub(c.at) > RetryWindow })
-	if len(l.challenges) < maxChallenges {
-		l.challenges = append(l.challenges, challenge{r.Partner, r.Remote, header, r.ID, r.Last})
+	if len(l.challenges) == maxChallenges { // age alone ends none, because its answer may be a slow upload
+		l.challenges = slices.Delete(l.challenges, 0, 1)
 	}
+	l.challenges = append(l.challenges, challenge{r.Partner, r.Remote, header, r.ID, r.Last})
 }
 
 // Answer notes that a partner began an authenticated request at the given time. header is as in Request.Header. If this process
