@@ -23,6 +23,10 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/console"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/transport/source/store"
@@ -30,7 +34,6 @@ import (
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/purge"
-	"github.com/edigw/edigw/web"
 )
 
 // asker asks the real API, in this process, and notes what that sends to the database.
@@ -73,7 +76,7 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 	if err != nil {
 		return nil, err
 	}
-	api := &web.API{Accounts: &accounts.Store{Pool: pool}, Partners: &partners.Store{Pool: pool}, Inbox: dedup.Inbox{Pool: pool},
+	api := &backend.Services{Accounts: &accounts.Store{Pool: pool}, Partners: &partners.Store{Pool: pool}, Inbox: dedup.Inbox{Pool: pool},
 		Alerts: dedup.Alerts{Pool: pool}, Journal: journal.Reader{Pool: pool}, Documents: documents.Store{Pool: pool}, Jobs: dedup.Jobs{Pool: pool},
 		Effects: outbox.Effects{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
 		Acknowledgements: outbox.Acknowledgements{Pool: pool}, Metrics: http.NotFoundHandler(), Log: slog.Default(),
@@ -92,11 +95,11 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 		pool.Close()
 		return nil, err
 	}
-	return &asker{pool, api.Handler(), token, api.Gateway}, nil
+	return &asker{pool, console.Handler(apiserver.New(api)), token, api.Gateway}, nil
 }
 
 func (a *asker) request(ctx context.Context, address string) ([]byte, error) {
-	r, w := httptest.NewRequestWithContext(ctx, http.MethodGet, web.Prefix+address, nil), httptest.NewRecorder()
+	r, w := httptest.NewRequestWithContext(ctx, http.MethodGet, api.Prefix+address, nil), httptest.NewRecorder()
 	r.Header.Set("Authorization", "Bearer "+a.token)
 	if a.handler.ServeHTTP(w, r); w.Code != http.StatusOK {
 		return nil, fmt.Errorf("%s: %d %s", address, w.Code, w.Body)

@@ -12,19 +12,20 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/web"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apiserver"
 )
 
 func TestEveryRouteEnforcesItsRole(t *testing.T) {
 	t.Parallel()
 	d := newDoors(t)
-	api := d.at.URL + web.Prefix
+	api := d.at.URL + api.Prefix
 	for _, role := range accounts.Roles { // so that each was used within this minute
 		d.ask("GET", api+"/openapi.json?x", "", "", "Bearer "+d.roles[role])
 	}
 	before := d.rows(t)
 
-	for _, rt := range web.Routes {
+	for _, rt := range apiserver.Routes {
 		name := rt.Method + " " + rt.Path
 		is, isNot, sent := api+d.path(rt, true), api+d.path(rt, false), d.requests[name]
 		// Four requests that must not be told apart by whoever may not ask.
@@ -85,7 +86,7 @@ func TestEveryRouteEnforcesItsRole(t *testing.T) {
 	}
 
 	// What the document gives as an example is taken, or refused for what it asks.
-	for _, rt := range web.Routes {
+	for _, rt := range apiserver.Routes {
 		name := rt.Method + " " + rt.Path
 		sent := d.requests[name]
 		least := rt.Role

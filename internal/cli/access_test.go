@@ -19,8 +19,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/web"
 )
 
 // doors is a gateway in which something of everything is there, and the keys that
@@ -50,11 +51,11 @@ func newDoors(t *testing.T) *doors {
 	d.issueStrangers()
 	d.readRequests()
 	begin := d.requests["POST /imports"]
-	if a := d.ask("POST", d.at.URL+web.Prefix+"/imports", begin.contentType, begin.body, "Bearer "+d.roles[accounts.Admin]); a.Status != http.StatusCreated {
+	if a := d.ask("POST", d.at.URL+api.Prefix+"/imports", begin.contentType, begin.body, "Bearer "+d.roles[accounts.Admin]); a.Status != http.StatusCreated {
 		t.Fatalf("%d %s", a.Status, a.Body)
 	}
 	erp := d.requests["PUT /subscriptions/{subscription}"]
-	if a := d.ask("PUT", d.at.URL+web.Prefix+"/subscriptions/erp", erp.contentType, erp.body, "Bearer "+d.roles[accounts.Admin]); a.Status != http.StatusOK {
+	if a := d.ask("PUT", d.at.URL+api.Prefix+"/subscriptions/erp", erp.contentType, erp.body, "Bearer "+d.roles[accounts.Admin]); a.Status != http.StatusOK {
 		t.Fatalf("%d %s", a.Status, a.Body)
 	}
 	d.there = map[string]string{
@@ -165,7 +166,7 @@ func (d *doors) readRequests() {
 	var document struct {
 		Paths map[string]map[string]json.RawMessage
 	}
-	status, text := d.get(web.Prefix + "/openapi.json")
+	status, text := d.get(api.Prefix + "/openapi.json")
 	if err := json.Unmarshal([]byte(text), &document); err != nil || status != http.StatusOK {
 		d.t.Fatalf("%d: %v", status, err)
 	}
@@ -203,7 +204,7 @@ func (d *doors) readRequests() {
 }
 
 // path fills in the names of a route's path: with what is there, or with what is not.
-func (d *doors) path(rt web.Route, isThere bool) string {
+func (d *doors) path(rt apiserver.Route, isThere bool) string {
 	parts := strings.Split(rt.Path, "/")
 	for i, part := range parts {
 		name, ok := strings.CutPrefix(part, "{")

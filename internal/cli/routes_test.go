@@ -17,7 +17,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/web"
+	"github.com/edigw/edigw/internal/api/apiserver"
 )
 
 // Every command that takes --api runs with sample values against a server that knows only the route table. The server
@@ -32,7 +32,7 @@ func TestCommandsRequestOnlyDeclaredRoutesAndParameters(t *testing.T) {
 			t.Errorf("%s %s is not a route", r.Method, r.URL.Path)
 		}
 		for name := range r.URL.Query() {
-			if ok && !slices.ContainsFunc(route.Query, func(p web.Parameter) bool { return p.Name == name }) {
+			if ok && !slices.ContainsFunc(route.Query, func(p apiserver.Parameter) bool { return p.Name == name }) {
 				t.Errorf("%s %s has no parameter %s", route.Method, route.Path, name)
 			}
 		}
@@ -68,14 +68,14 @@ func TestCommandsRequestOnlyDeclaredRoutesAndParameters(t *testing.T) {
 		edigw(t, "", env, required...)
 		edigw(t, "", env, append(required, optional...)...)
 	}
-	if t.Logf("%d of %d routes requested", len(requested), len(web.Routes)); len(requested) < len(web.Routes)/2 {
+	if t.Logf("%d of %d routes requested", len(requested), len(apiserver.Routes)); len(requested) < len(apiserver.Routes)/2 {
 		t.Error("most commands rejected the sample values before they sent a request")
 	}
 }
 
 // findRoute returns the route that serves a request. A fixed path segment takes precedence over a variable.
-func findRoute(method, path string) (found web.Route, ok bool) {
-	for _, route := range web.Routes {
+func findRoute(method, path string) (found apiserver.Route, ok bool) {
+	for _, route := range apiserver.Routes {
 		matches := slices.EqualFunc(strings.Split(route.Path, "/"), strings.Split(path, "/"), func(pattern, segment string) bool {
 			return pattern == segment || strings.HasPrefix(pattern, "{")
 		})

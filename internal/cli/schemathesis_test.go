@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/web"
 )
 
 var apiFuzz = flag.Int("api-fuzz", 3, "requests that TestTheDocumentAgainstSchemathesis makes up for each operation")
@@ -33,7 +33,7 @@ func TestTheDocumentAgainstSchemathesis(t *testing.T) {
 			t.Errorf("%v\n%s", err, out)
 		}
 	})
-	args := []string{"--config-file", "testdata/schemathesis/schemathesis.toml", "run", strictDocument(t, d), "--url", d.at.URL + web.Prefix,
+	args := []string{"--config-file", "testdata/schemathesis/schemathesis.toml", "run", strictDocument(t, d), "--url", d.at.URL + api.Prefix,
 		"--checks", "all", "--max-examples", strconv.Itoa(*apiFuzz), "--max-failures", "20"}
 	if *apiFuzz <= 5 {
 		args = append(args, "--seed", "1") // the same requests each time; the long form looks further
@@ -57,7 +57,7 @@ func TestTheDocumentAgainstSchemathesis(t *testing.T) {
 // strictDocument saves the served document in the form against which requests are validated, and returns its path. The
 // published form leaves open the schemas that requests share with responses.
 func strictDocument(t *testing.T, d *doors) string {
-	_, served := d.get(web.Prefix + "/openapi.json")
+	_, served := d.get(api.Prefix + "/openapi.json")
 	document, err := apischema.Parse([]byte(served))
 	if err != nil {
 		t.Fatal(err)

@@ -9,23 +9,23 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/web"
 )
 
 // signEvidence signs a manifest with the organisation's evidence key.
-func (s *Admin) signEvidence(ctx context.Context, organisation string, manifest []byte) (*web.Signature, error) {
+func (s *Admin) signEvidence(ctx context.Context, organisation string, manifest []byte) (*backend.Signature, error) {
 	if err := s.ring.Refresh(ctx); err != nil {
 		return nil, err
 	}
 	key, err := s.ring.Signer(organisation, keys.EvidenceSign, s.clock.Now())
 	if errors.Is(err, keys.ErrUnknown) {
 		return nil, fmt.Errorf("%w: %s has no evidence key; create one with `edigw keys create %s evidence --for %s`",
-			web.ErrUnsigned, organisation, organisation, keys.EvidenceSign)
+			backend.ErrUnsigned, organisation, organisation, keys.EvidenceSign)
 	}
 	if errors.Is(err, keys.ErrNoMaster) {
 		return nil, fmt.Errorf("%w: the gateway cannot decrypt the key of %s; start the gateway with --master-key",
-			web.ErrUnsigned, organisation)
+			backend.ErrUnsigned, organisation)
 	}
 	if err != nil {
 		return nil, err
@@ -39,5 +39,5 @@ func (s *Admin) signEvidence(ctx context.Context, organisation string, manifest 
 	if err != nil {
 		return nil, fmt.Errorf("sign evidence with key %q of %s: %w", key.Label, organisation, err)
 	}
-	return &web.Signature{Value: value, Certificates: key.Chain}, nil
+	return &backend.Signature{Value: value, Certificates: key.Chain}, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/httpin"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/inspect"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/suppliers"
@@ -25,7 +26,6 @@ import (
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/web"
 )
 
 // httpDryRun implements "partners test": it processes an HTTP delivery without storing anything.
@@ -43,10 +43,10 @@ func httpDryRun(g *gateway.Gateway, now func() time.Time) func(context.Context, 
 }
 
 // newAPI builds the REST API and the console.
-func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
+func (s *Server) newAPI(overAS2 *as2.Handler) *backend.Services {
 	g, admin, pool := s.gateway, s.Admin, s.database.Pool
 	publicKeys := &keys.Store{Pool: pool, Master: &keys.Master{}} // cannot decrypt private keys
-	return &web.API{
+	return &backend.Services{
 		ConsoleURL: s.ConsoleURL, SSO: s.sso, Client: clientAddress(s.proxies), Front: s.publicEndpoint(publicKeys),
 		Settings: s.config.Settings, Version: s.config.Version, Stopping: s.stopping, Log: s.log,
 		NoWorkers: s.config.Workers == 0, NoEventWorkers: s.config.EventWorkers == 0,
@@ -85,11 +85,11 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *web.API {
 		Metrics: promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{}), PublicMetrics: s.publicMetrics(),
 		Profiling: s.config.Pprof,
 		Checks: append(databaseChecks(s.database),
-			web.Check{Name: "writes", Run: g.Failing},
-			web.Check{Name: "spool", Run: g.Spool.Room},
-			web.Check{Name: "volume of the spool", Run: s.spoolVolume.Check, Only: true},
-			web.Check{Name: "volume of the database", Run: s.databaseVolume.Check},
-			web.Check{Name: "private keys", Run: admin.ring.Check, Only: true},
+			backend.Check{Name: "writes", Run: g.Failing},
+			backend.Check{Name: "spool", Run: g.Spool.Room},
+			backend.Check{Name: "volume of the spool", Run: s.spoolVolume.Check, Only: true},
+			backend.Check{Name: "volume of the database", Run: s.databaseVolume.Check},
+			backend.Check{Name: "private keys", Run: admin.ring.Check, Only: true},
 		),
 	}
 }

@@ -8,16 +8,17 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/web"
 )
 
 // publicEndpoint describes the gateway for the partners' connection details. It uses functions because the listeners
 // start later.
-func (s *Server) publicEndpoint(store *keys.Store) web.Front {
+func (s *Server) publicEndpoint(store *keys.Store) backend.Front {
 	c := &s.config
-	return web.Front{
+	return backend.Front{
 		URL: func() string {
 			if c.PublicURL != "" {
 				return strings.TrimRight(c.PublicURL, "/")
@@ -35,12 +36,12 @@ func (s *Server) publicEndpoint(store *keys.Store) web.Front {
 			return pair.Leaf
 		},
 		MaxBody: c.MaxBody, MaxAS2: c.as2Limits().MaxSecured(),
-		Keys: func(ctx context.Context, organisation string) ([]web.SheetKey, error) {
+		Keys: func(ctx context.Context, organisation string) ([]api.SheetKey, error) {
 			list, err := store.List(ctx)
 			if err != nil {
 				return nil, err
 			}
-			var ours []web.SheetKey
+			var ours []api.SheetKey
 			for _, k := range list {
 				now := time.Now()
 				if k.Organisation != organisation || k.Retired != nil || !now.Before(k.End()) {
@@ -64,7 +65,7 @@ func (s *Server) publicEndpoint(store *keys.Store) web.Front {
 					if k.Until != nil && k.Until.Before(until) {
 						until = *k.Until
 					}
-					ours = append(ours, web.SheetKey{Label: k.Label, Purposes: k.Purposes,
+					ours = append(ours, api.SheetKey{Label: k.Label, Purposes: k.Purposes,
 						Fingerprint: partners.Fingerprint(c.Leaf()), From: from.UTC(), Until: until.UTC(), PEM: b.String()})
 				}
 			}

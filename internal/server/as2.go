@@ -6,9 +6,9 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/web"
 )
 
 // AS2Config holds the AS2 settings that apply to all partners.
@@ -33,21 +33,21 @@ func (c AS2Config) as2Memory() int64 {
 // as2DryRun implements "partners test" for AS2. It builds the message that the partner would send and processes it
 // without storing anything.
 func as2DryRun(over *as2.Handler, store *partners.Store, g *gateway.Gateway) func(context.Context, *partners.Partner,
-	[]byte) (*web.TriedAS2, error) {
-	return func(ctx context.Context, p *partners.Partner, payload []byte) (*web.TriedAS2, error) {
+	[]byte) (*api.TriedAS2, error) {
+	return func(ctx context.Context, p *partners.Partner, payload []byte) (*api.TriedAS2, error) {
 		organisations, err := store.Organisations(ctx)
 		if err != nil {
 			return nil, err
 		}
 		i := slices.IndexFunc(organisations, func(o partners.OrganisationSpec) bool { return o.ID == p.Organisation })
 		if i < 0 || len(organisations[i].AS2.Names) == 0 {
-			return &web.TriedAS2{Failure: "organisation " + p.Organisation + " has no AS2 name, so this partner's messages would be rejected"}, nil
+			return &api.TriedAS2{Failure: "organisation " + p.Organisation + " has no AS2 name, so this partner's messages would be rejected"}, nil
 		}
 		t, err := over.Try(ctx, p, organisations[i].AS2.Names[0], payload, g.Foresee)
 		if err != nil {
-			return &web.TriedAS2{Failure: err.Error()}, nil
+			return &api.TriedAS2{Failure: err.Error()}, nil
 		}
-		return &web.TriedAS2{Steps: t.Steps, Disposition: t.Disposition, Signed: t.Signed, Errors: t.Errors, Sound: t.Sound}, nil
+		return &api.TriedAS2{Steps: t.Steps, Disposition: t.Disposition, Signed: t.Signed, Errors: t.Errors, Sound: t.Sound}, nil
 	}
 }
 

@@ -3,9 +3,9 @@ package server
 import (
 	"log/slog"
 
+	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/tracing"
 	"github.com/edigw/edigw/structure"
-	"github.com/edigw/edigw/web"
 )
 
 // MasterKeyConfig holds the keys that encrypt private keys at rest.
@@ -45,7 +45,7 @@ type Config struct {
 	DataDir   string                      `kong:"-"` // holds the embedded database, the receipt log and api.json
 	Version   string                      `kong:"-"` // reported by the API and in metrics
 	Tables    *structure.Tables           `kong:"-"` // message structure tables; nil disables structure validation
-	Settings  func() []web.Setting        `kong:"-"` // effective settings, for the console; may be nil
+	Settings  func() []api.Setting        `kong:"-"` // effective settings, for the console; may be nil
 	LookupEnv func(string) (string, bool) `kong:"-"` // source of subscription secrets; nil means os.LookupEnv
 	Log       *slog.Logger                `kong:"-"` // nil means slog.Default
 	Sockets   Sockets                     `kong:"-"` // used instead of Listen and OpsListen

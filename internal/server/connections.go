@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/doc/docread"
 	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/platform/groupfile"
@@ -24,7 +25,6 @@ import (
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners/keys"
 	"github.com/edigw/edigw/targets"
-	"github.com/edigw/edigw/web"
 )
 
 const (
@@ -36,7 +36,7 @@ const (
 	secretTimeout = 10 * time.Second
 )
 
-// connections opens, tests and holds the secrets of subscriptions and sources. It implements web.Connections.
+// connections opens, tests and holds the secrets of subscriptions and sources. It implements backend.Connections.
 type connections struct {
 	files     targets.Secrets
 	stored    *keys.Store
@@ -63,15 +63,15 @@ func (s *Server) connections() *connections {
 	return c
 }
 
-// ExportDir implements web.Connections.
+// ExportDir implements backend.Connections.
 func (c *connections) ExportDir() string { return c.exportDir }
 
-// NewSigningSecret implements web.Connections.
+// NewSigningSecret implements backend.Connections.
 func (c *connections) NewSigningSecret() string { return targets.NewWebhookSecret() }
 
 // secrets returns the function that resolves the secrets of one revision of a subscription or source. It caches stored
 // secrets, because entering one creates a new revision.
-func (c *connections) secrets(of web.Secrets) func(name string) (string, error) {
+func (c *connections) secrets(of backend.Secrets) func(name string) (string, error) {
 	var mu sync.Mutex
 	known := map[string]string{}
 	maps.Copy(known, of.Values)
@@ -96,11 +96,11 @@ func (c *connections) secrets(of web.Secrets) func(name string) (string, error) 
 }
 
 // checkValues validates the entered secrets.
-func checkValues(of web.Secrets) error {
+func checkValues(of backend.Secrets) error {
 	for _, use := range of.Uses {
 		if value, entered := of.Values[use.Name]; entered {
 			if err := targets.CheckSecret(use, value); err != nil {
-				return &web.SecretError{Key: use.Key, Text: err.Error()}
+				return &backend.SecretError{Key: use.Key, Text: err.Error()}
 			}
 		}
 	}
@@ -121,8 +121,8 @@ func (c *connections) CheckSecretFiles(uses []outbox.SecretUse) error {
 	return nil
 }
 
-// StoreSecrets implements web.Connections.
-func (c *connections) StoreSecrets(of web.Secrets) outbox.Change {
+// StoreSecrets implements backend.Connections.
+func (c *connections) StoreSecrets(of backend.Secrets) outbox.Change {
 	return func(ctx context.Context, tx pgx.Tx) error {
 		if err := checkValues(of); err != nil {
 			return err
@@ -135,10 +135,10 @@ func (c *connections) StoreSecrets(of web.Secrets) outbox.Change {
 		}
 		err := c.stored.SetSecretsTx(ctx, tx, of.Owner, endpoints, of.Values)
 		if missing, ok := errors.AsType[*keys.MissingSecretError](err); ok {
-			return &web.SecretError{Key: settings[missing.Name], Text: missing.Error()}
+			return &backend.SecretError{Key: settings[missing.Name], Text: missing.Error()}
 		}
 		if errors.Is(err, keys.ErrNoMaster) {
-			return &web.SecretError{Key: "secret_values", Text: "secrets are stored encrypted, but " + err.Error()}
+			return &backend.SecretError{Key: "secret_values", Text: "secrets are stored encrypted, but " + err.Error()}
 		}
 		return err
 	}
@@ -146,7 +146,7 @@ func (c *connections) StoreSecrets(of web.Secrets) outbox.Change {
 
 // sink opens the destination of a stored subscription.
 func (c *connections) sink(spec outbox.Spec) (outbox.Sink, error) {
-	return c.open(spec, c.secrets(web.SubscriptionSecrets(&spec, nil)))
+	return c.open(spec, c.secrets(backend.SubscriptionSecrets(&spec, nil)))
 }
 
 func (c *connections) open(spec outbox.Spec, secret func(string) (string, error)) (outbox.Sink, error) {
@@ -253,8 +253,8 @@ func (c *connections) exportFile(ctx context.Context, r *outbox.Record) ([]byte,
 	return file, parkIfPurged(r, err)
 }
 
-// TestSubscription implements web.Connections.
-func (c *connections) TestSubscription(ctx context.Context, spec outbox.Spec, of web.Secrets) error {
+// TestSubscription implements backend.Connections.
+func (c *connections) TestSubscription(ctx context.Context, spec outbox.Spec, of backend.Secrets) error {
 	if err := checkValues(of); err != nil {
 		return err
 	}
@@ -305,8 +305,8 @@ func (c *connections) TestSubscription(ctx context.Context, spec outbox.Spec, of
 	return err
 }
 
-// TestSource implements web.Connections.
-func (c *connections) TestSource(ctx context.Context, spec *source.Spec, of web.Secrets) error {
+// TestSource implements backend.Connections.
+func (c *connections) TestSource(ctx context.Context, spec *source.Spec, of backend.Secrets) error {
 	if err := checkValues(of); err != nil {
 		return err
 	}

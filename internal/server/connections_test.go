@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/targets"
-	"github.com/edigw/edigw/web"
 )
 
 // serveSMTP handles one SMTP session, in which it rejects recipients named "unknown", and returns the message.
@@ -69,7 +69,7 @@ func TestTestingAnEmailDestination(t *testing.T) {
 				t.Fatal(err)
 			}
 			tester := &connections{guard: guard, now: time.Now, console: func() string { return "" }}
-			err = tester.TestSubscription(t.Context(), spec, web.SubscriptionSecrets(&spec, nil))
+			err = tester.TestSubscription(t.Context(), spec, backend.SubscriptionSecrets(&spec, nil))
 			if (err != nil) != (c.failure != "") || err != nil && !strings.Contains(err.Error(), c.failure) {
 				t.Errorf("got %v, want a failure that contains %q", err, c.failure)
 			}

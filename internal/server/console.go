@@ -7,9 +7,9 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/web"
 )
 
 // parseConsoleURL validates --console-url. The console must be at the root of its host.
@@ -46,7 +46,7 @@ func (s *Server) SetupLink(ctx context.Context) string {
 	if l.Secret == "" {
 		return ""
 	}
-	return web.LinkURL(s.ConsoleURL(), l)
+	return apiserver.LinkURL(s.ConsoleURL(), l)
 }
 
 // clientAddress returns a function that determines a request's client address, honouring trusted proxies.

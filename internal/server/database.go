@@ -18,13 +18,13 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/platform/pgconnect"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/months"
 	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/web"
 )
 
 // DatabaseConfig selects the database.
@@ -263,8 +263,8 @@ func (db *Database) Close(ctx context.Context) error {
 }
 
 // databaseChecks returns the database's readiness checks.
-func databaseChecks(db *Database) []web.Check {
-	return []web.Check{
+func databaseChecks(db *Database) []backend.Check {
+	return []backend.Check{
 		{Name: "database", Run: db.Pool.Ping},
 		{Name: "schema", Run: func(ctx context.Context) error {
 			have, want, err := migrations.Version(ctx, db.Pool)

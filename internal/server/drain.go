@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/edigw/edigw/web"
+	"github.com/edigw/edigw/internal/api/backend"
 )
 
 // Drain makes /readyz fail and keeps serving for delay, so that load balancers stop sending requests before
@@ -22,8 +22,8 @@ func (s *Server) Drain(delay time.Duration) error {
 }
 
 // shutdownCheck is the readiness check that fails once Drain has been called.
-func (s *Server) shutdownCheck() web.Check {
-	return web.Check{Name: "shutdown", Run: func(context.Context) error {
+func (s *Server) shutdownCheck() backend.Check {
+	return backend.Check{Name: "shutdown", Run: func(context.Context) error {
 		if s.draining.Load() {
 			return errors.New("this process is shutting down; send requests to another gateway")
 		}

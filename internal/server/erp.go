@@ -7,12 +7,12 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/web"
 )
 
 // newERP creates the store of the ERP destinations and the dispatcher for their jobs.
@@ -23,7 +23,7 @@ func (s *Server) newERP() {
 	store.Organisation = s.Admin.directory.Organisation
 	store.Matcher = s.newMatcher
 	store.Env = func(d *erp.Destination, entered map[string]string) adapter.Env {
-		secret := c.secrets(web.Secrets{Owner: erp.SecretOwner(d.Name), Uses: store.Secrets(d), Values: entered})
+		secret := c.secrets(backend.Secrets{Owner: erp.SecretOwner(d.Name), Uses: store.Secrets(d), Values: entered})
 		if c.ownExport && d.Kind == "folder" {
 			_ = groupfile.MkdirAll(groupfile.Host{}, c.exportDir) // the adapter reports a missing directory
 		}

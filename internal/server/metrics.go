@@ -4,12 +4,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/web"
 )
 
 // registerCollectors registers the metrics that are computed on each scrape.
-func (s *Server) registerCollectors(checks []web.Check) {
+func (s *Server) registerCollectors(checks []backend.Check) {
 	pool, all := s.database.Pool, s.Admin.directory.Partners
 	s.registry.MustRegister(
 		collectors.NewGoCollector(),

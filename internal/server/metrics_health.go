@@ -5,12 +5,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/web"
 )
 
 // readyCollector exports the results of the /readyz checks.
-type readyCollector struct{ checks []web.Check }
+type readyCollector struct{ checks []backend.Check }
 
 var ready = prometheus.NewDesc("edigw_ready", "1 if the readiness check passes, otherwise 0.", []string{"check"}, nil)
 
@@ -21,7 +22,7 @@ func (c readyCollector) Describe(to chan<- *prometheus.Desc) { to <- ready }
 func (c readyCollector) Collect(to chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()
-	for name, err := range web.RunChecks(ctx, c.checks) {
+	for name, err := range apiserver.RunChecks(ctx, c.checks) {
 		to <- prometheus.MustNewConstMetric(ready, prometheus.GaugeValue, oneIf(err == nil), name)
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/web"
 )
 
 // gathered gives the values of a collector with one label, by it.
@@ -38,7 +38,7 @@ func gathered(t *testing.T, c prometheus.Collector) map[string]float64 {
 func TestReadinessIsMeasured(t *testing.T) {
 	t.Parallel()
 	says := func(err error) func(context.Context) error { return func(context.Context) error { return err } }
-	got := gathered(t, readyCollector{[]web.Check{
+	got := gathered(t, readyCollector{[]backend.Check{
 		{Name: "database", Run: says(nil)},
 		{Name: "schema", Run: says(errors.New("version 3, this program needs 4"))},
 		{Name: "outgoing", Run: says(errors.New("nothing leaves")), Only: true},

@@ -10,11 +10,11 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/web"
 )
 
 // OutboundConfig controls outbound delivery at startup.
@@ -101,8 +101,8 @@ func (s *Server) watchForRestore(ctx context.Context) {
 }
 
 // outboundCheck reports the hold in /readyz without making the gateway unready.
-func outboundCheck(pool *pgxpool.Pool) web.Check {
-	return web.Check{Name: "outgoing", Only: true, Run: func(ctx context.Context) error {
+func outboundCheck(pool *pgxpool.Pool) backend.Check {
+	return backend.Check{Name: "outgoing", Only: true, Run: func(ctx context.Context) error {
 		h, err := outbox.Outgoing{Pool: pool}.Standing(ctx)
 		if err == nil && h.Held {
 			err = errors.New("outbound delivery is paused: " + h.Reason + " (`edigw outbound show`)")

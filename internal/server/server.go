@@ -25,7 +25,6 @@ import (
 	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/apiserver"
-	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/sso"
@@ -186,7 +185,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	api.Reauthenticate = s.reauthenticate(receive)
 	api.Checks = append(api.Checks, s.shutdownCheck())
 	s.registerCollectors(api.Checks)
-	routes := apiserver.New((*backend.Services)(api))
+	routes := apiserver.New(api)
 	s.problems = routes.Queue()
 	if err := s.openMarker(ctx); err != nil {
 		return err

@@ -5,10 +5,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/web"
 )
 
 // replyWorkers is the number of concurrent senders of replies to sources.
@@ -19,7 +19,7 @@ func (s *Server) prepareSources(receive receiveFunc) *source.Runner {
 	c, sources := &s.config, store.Store{Pool: s.database.Pool}
 	connections := s.connections()
 	secretsOf := func(spec *source.Spec) func(string) (string, error) {
-		return connections.secrets(web.SourceSecrets(spec, nil))
+		return connections.secrets(backend.SourceSecrets(spec, nil))
 	}
 	runner := &source.Runner{Store: sources, Term: c.WorkLease, Changes: s.changes, Host: &source.Host{
 		Gateway: s.gateway, Receive: receive, Reject: sources.Reject, Received: sources.Received, Gaps: sources,

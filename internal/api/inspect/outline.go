@@ -36,7 +36,7 @@ type outliner struct {
 	validations []api.OutlineValidation
 }
 
-// Outliner returns the implementation of web.API.Outline.
+// Outliner returns the implementation of backend.Services.Outline.
 func Outliner(tables *structure.Tables) func(*partners.Partner, []byte, int64) (*api.Outline, error) {
 	return func(p *partners.Partner, text []byte, from int64) (*api.Outline, error) {
 		o := &outliner{text: text, from: from, tables: tables, known: map[int64]api.OutlineSegment{}}

@@ -72,7 +72,7 @@ func (m *mail) origin() string {
 type arrivalKey struct{}
 
 // WithArrival tells ReceiveMail when the email was first stored. The time travels in the context because the signature of
-// web.API.ReceiveMail is released.
+// backend.Services.ReceiveMail is released.
 func WithArrival(ctx context.Context, arrived time.Time) context.Context {
 	return context.WithValue(ctx, arrivalKey{}, arrived)
 }
