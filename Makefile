@@ -40,11 +40,12 @@ GO_RACE = export GORACE=atexit_sleep_ms=0; $(DEV) CGO_ENABLED=1 && $(GO_TEST) -r
 	-gcflags=github.com/{alecthomas/kong,goccy/go-yaml,klauspost/compress,santhosh-tekuri/jsonschema}/...='-race=false -dwarf=false -c=1'
 
 # make test omits these packages, and keeps the rules and the receiving path.
-SLOW_PACKAGES := internal/api% internal/cli% internal/console web examples/% \
-	internal/transport/% internal/outbound/% targets internal/scan% internal/format/ledgerfile \
-	internal/payables/%/scenarios $(addprefix internal/payables/,erp% books complete invoices matching respond) \
-	internal/server% internal/projection $(addprefix internal/projection/,archive% conversion reporting) \
-	internal/platform/health embeddedpg habits migrations node pgtest test/identity test/trade
+SLOW_PACKAGES := internal/api% internal/cli% internal/server% web examples/% migrations test/identity test/trade \
+	internal/transport/source% internal/transport/dropfolder internal/format/ledgerfile \
+	$(addprefix internal/outbound/,channel originals submit% targets) \
+	internal/payables/%/scenarios $(addprefix internal/payables/,erp% books complete invoices matching respond scan%) \
+	internal/projection $(addprefix internal/projection/,archive% baselines conversion reporting) \
+	internal/restore/detection internal/restore/recovery internal/store/health internal/postgres/embeddedpg internal/testkit/pgtest
 FAST_PACKAGES = $(filter-out $(addprefix github.com/edigw/edigw/,$(SLOW_PACKAGES)), \
 	$(shell go list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
 OTHER_PACKAGES = $(filter-out $(FAST_PACKAGES),$(shell go list -find -tags $(TAGS) ./test/... ./...))
@@ -58,14 +59,14 @@ IDLE := '^Test($(subst $() ,|,$(IDLE_TESTS)))$$'
 IDLE_PACKAGES = $(sort $(dir $(shell grep -rlw --include='*_test.go' --exclude-dir=bin $(IDLE_TESTS:%=-e 'func Test%') .)))
 
 # The race detector is about ten times slower. CI uses it for RACE_PACKAGES, and for the RACE_TESTS in gateway and as4.
-RACE_PACKAGES := ./httpin ./outbox ./receiptlog ./internal/inbound/admission
+RACE_PACKAGES := ./internal/transport/httpin ./internal/store/outbox ./internal/store/receiptlog ./internal/inbound/admission
 RACE_TESTS    := Concurrent|AtOnce|Parallel|Batch|Group|Crowd|Lease|Slots|ThirtyTwo|Wait
 # The packages that start goroutines or hold locks, except the large front ends.
-CONCURRENT_PACKAGES := $(RACE_PACKAGES) ./gateway ./accounts ./as2 ./as4 ./as4/wssec ./edifact ./embeddedpg ./examples/... \
-	./journal ./lease ./migrations ./node ./partners/... ./pgtest ./purge ./targets ./wire ./internal/api/{client,queue/...} \
-	./internal/cli/{demo,outfile} ./internal/format/unwrap ./internal/{outbound,platform,projection,server,transport}/... \
-	./internal/payables/{books,complete,erp/...,matching,payment/scenarios,respond/scenarios} ./internal/scan \
-	./internal/testkit/wait
+CONCURRENT_PACKAGES := $(RACE_PACKAGES) ./gateway ./as2 ./as4 ./as4/wssec ./edifact ./examples/... ./migrations ./partners/... \
+	./internal/{outbound,platform,postgres,projection,restore,retention,server,transport}/... ./internal/api/{client,queue/...} \
+	./internal/cli/{demo,outfile} ./internal/format/unwrap ./internal/protocol/{header,httpbody,keystore,oauth} \
+	./internal/store/{accounts,health,journal,stableid,undelivered} ./internal/testkit/{pgtest,wait} \
+	./internal/payables/{books,complete,erp/...,matching,payment/scenarios,respond/scenarios,scan}
 
 ##@ daily: Daily work
 
@@ -168,7 +169,7 @@ test-postgresql: ## Run the database tests on the oldest and newest supported Po
 		export EDIGW_PG_BIN=$$(cd bin/postgresql-$$version/bin && pwd -P); \
 		"$$EDIGW_PG_BIN/postgres" --version; \
 		$(GO_TEST) -count=1 $$packages || status=1; \
-		$(GO_TEST) -tags $(LONG_TAGS) -count=1 ./test/postgres ./gateway ./outbox ./internal/payables/{erp,payment}/scenarios \
+		$(GO_TEST) -tags $(LONG_TAGS) -count=1 ./test/postgres ./gateway ./internal/store/outbox ./internal/payables/{erp,payment}/scenarios \
 			./internal/payables/matching ./internal/projection/reporting ./internal/outbound/submit/scenarios || status=1; \
 	done; exit $$status
 
@@ -177,8 +178,8 @@ verify: setup lint ## Run the lint target, then check the import rules, table ow
 	$(DEV) go test -count=1 -run '^TestSchemaIsFresh$$' ./migrations
 
 # base.js and partners.js predate this check.
-CONSOLE_SCRIPTS = $(filter-out %/base.js %/partners.js,$(wildcard internal/console/assets/*.js))
-BROWSER_SCRIPTS = $(CONSOLE_SCRIPTS) internal/scan/report/page.js
+CONSOLE_SCRIPTS = $(filter-out %/base.js %/partners.js,$(wildcard web/assets/*.js))
+BROWSER_SCRIPTS = $(CONSOLE_SCRIPTS) internal/payables/scan/report/page.js
 
 lint-js: ## Run ESLint and the TypeScript checker on the JavaScript of the console and the scan report
 	@test/install javascript
@@ -276,7 +277,7 @@ drill-cluster: setup ## Run deploy/cluster on loopback and force PostgreSQL fail
 
 drill-postgres: postgresql-next ## Upgrade the embedded PostgreSQL server to a new major version, interrupting the upgrade at each step
 	$(LONG_TEST) -run '^TestPostgresMoves$$' ./test/crash -say | grep -vE '^(=== |---|PASS)|^ *---'
-	$(LONG_TEST) -run '^TestMove' ./embeddedpg -moves | grep -vE '^=== '
+	$(LONG_TEST) -run '^TestMove' ./internal/postgres/embeddedpg -moves | grep -vE '^=== '
 
 outgoing: setup kafka ## Test event delivery while killing Kafka, a webhook receiver, a mail server and the gateways (ARGS='-events 20000' sets the number of events)
 	go run ./bench/outgoing $(ARGS)

@@ -42,41 +42,41 @@ var foundation = []string{"internal/platform/...", "internal/doc/msgtype"}
 
 // Layers, from the bottom. Imports only point down.
 var (
-	syntaxes = []string{"edi", "edifact", "x12", "structure", "as4/infoset"}
-	stores   = []string{"documents", "dedup", "journal", "outbox", "partners", "columns", "months"}
-	content  = []string{"edi", "compare", "lease", "jsontext", "documents/checks", "documents/roles", "internal/doc/..."}
+	syntaxes = []string{"edi", "edifact", "x12", "edi/structure", "as4/infoset"}
+	stores   = []string{"internal/store/documents", "dedup", "internal/store/journal", "internal/store/outbox", "partners", "internal/postgres/pgbulk", "internal/postgres/pgpartition"}
+	content  = []string{"edi", "internal/doc/compare", "internal/platform/lease", "internal/platform/jsontext", "internal/doc/checks", "internal/doc/roles", "internal/doc/..."}
 	core     = slices.Concat(stores, content, []string{
-		"gateway", "accounts", "purge", "receiptlog", "internal/inbound/admission", "internal/inbound/held", "internal/inbound/recorded",
+		"gateway", "internal/store/accounts", "internal/retention/purge", "internal/store/receiptlog", "internal/inbound/admission", "internal/inbound/held", "internal/inbound/recorded",
 		"internal/inbound/refusals", "internal/inbound/missing", "internal/format/unwrap/...", "internal/outbound/...",
 	})
-	transport = slices.Concat(core, []string{"cms", "entity", "proxy", "wire"})
+	transport = slices.Concat(core, []string{"internal/protocol/cms", "internal/protocol/mimeentity", "internal/protocol/proxy", "internal/protocol/httpbody"})
 	services  = slices.Concat(transport, syntaxes, []string{
-		"documents/ubl", "habits", "node", "internal/format/...", "internal/inbound/...", "internal/projection/...",
+		"internal/format/docwrite/ubl", "internal/projection/baselines", "internal/restore/detection", "internal/format/...", "internal/inbound/...", "internal/projection/...",
 		"internal/payables/...", "internal/transport/...",
 	})
-	adapters = slices.Concat(services, []string{"targets"})
+	adapters = slices.Concat(services, []string{"internal/outbound/targets"})
 	program  = slices.Concat(services, []string{
-		"as2", "as4/...", "httpin", "targets", "web", "embeddedpg", "migrations", "partners/keys", "internal/api/...",
-		"internal/scan/...",
+		"as2", "as4/...", "internal/transport/httpin", "internal/outbound/targets", "web", "internal/postgres/embeddedpg", "migrations", "partners/keys", "internal/api/...",
+		"internal/payables/scan/...",
 	})
 )
 
 // groupRules has one rule for each entry of internal/. A new package needs no rule of its own.
 var groupRules = []importRule{
 	{"internal/platform", either, nil},
-	{"internal/doc", pure, slices.Concat(content, []string{"documents", "internal/inbound/admission"})},
-	{"internal/format", pure, slices.Concat(syntaxes, content, []string{"cms", "entity", "documents/..."})},
+	{"internal/doc", pure, slices.Concat(content, []string{"internal/store/documents", "internal/inbound/admission"})},
+	{"internal/format", pure, slices.Concat(syntaxes, content, []string{"internal/protocol/cms", "internal/protocol/mimeentity", "internal/store/documents/..."})},
 	{"internal/outbound", either, slices.Concat(core, syntaxes, []string{"internal/format/..."})},
-	{"internal/projection", sqlOnly, slices.Concat(core, []string{"habits"})},
+	{"internal/projection", sqlOnly, slices.Concat(core, []string{"internal/projection/baselines"})},
 	{"internal/payables", sqlOnly, slices.Concat(core, []string{"internal/projection/..."})},
 	{"internal/inbound", sqlOnly, slices.Concat(stores, content)}, // the gateway calls these packages
-	{"internal/transport", either, slices.Concat(transport, []string{"httpin", "targets", "internal/format/...", "internal/api/client"})},
-	{"internal/scan", pure, services},
+	{"internal/transport", either, slices.Concat(transport, []string{"internal/transport/httpin", "internal/outbound/targets", "internal/format/...", "internal/api/client"})},
+	{"internal/payables/scan", pure, services},
 	{"internal/api", httpOnly, services},
-	{"internal/console", httpOnly, slices.Concat(services, []string{"internal/api/..."})},
-	{"internal/server", both, slices.Concat(program, []string{"internal/console"})},
+	{"web", httpOnly, slices.Concat(services, []string{"internal/api/..."})},
+	{"internal/server", both, slices.Concat(program, []string{"web"})},
 	{"internal/cli", both, slices.Concat(program, []string{"internal/server/..."})},
-	{"internal/testkit", both, slices.Concat(program, []string{"pgtest"})}, // no product package may import it
+	{"internal/testkit", both, slices.Concat(program, []string{"internal/testkit/pgtest"})}, // no product package may import it
 }
 
 // exceptions are the internal packages whose needs differ from their group's.
@@ -84,51 +84,51 @@ var exceptions = []importRule{
 	// The connection sheet names the algorithms and key purposes of the transports.
 	{"internal/api/sheet", httpOnly, slices.Concat(services, []string{"internal/api/...", "as4", "partners/keys"})},
 
-	{"internal/api/queue", sqlOnly, slices.Concat(services, []string{"internal/api/..."})}, // it records what it has reported
-	{"internal/doc/model", sqlOnly, []string{"edi"}},                                       // the released method Number.ScanNumeric takes a pgx type
-	{"internal/doc/debt", pure, []string{"internal/doc/..."}},                              // less than its group: its rules must not reach a store
-	{"internal/platform/pgconnect", both, nil},                                             // it dials the sockets for pgx
-	{"internal/platform/rabbitmq", httpOnly, []string{"outbox"}},                           // it connects with a subscription's settings
-	{"internal/outbound/channel", httpOnly, []string{"outbox", "partners", "wire"}},        // it makes the AS2 and AS4 requests
-	{"internal/payables/erp", either, adapters},                                            // its subpackages talk to ERP systems
-	{"internal/payables/complete", sqlOnly, services},                                      // it writes UBL, and cuts the original out of its interchange
-	{"internal/payables/respond", sqlOnly, services},                                       // it writes messages in each syntax
-	{"internal/format/formats", pure, services},                                            // it hands the formats to the gateway
+	{"internal/api/queue", sqlOnly, slices.Concat(services, []string{"internal/api/..."})},                               // it records what it has reported
+	{"internal/doc/model", sqlOnly, []string{"edi"}},                                                                     // the released method Number.ScanNumeric takes a pgx type
+	{"internal/doc/debt", pure, []string{"internal/doc/..."}},                                                            // less than its group: its rules must not reach a store
+	{"internal/postgres/pgconnect", both, nil},                                                                           // it dials the sockets for pgx
+	{"internal/protocol/rabbitmq", httpOnly, []string{"internal/store/outbox"}},                                          // it connects with a subscription's settings
+	{"internal/outbound/channel", httpOnly, []string{"internal/store/outbox", "partners", "internal/protocol/httpbody"}}, // it makes the AS2 and AS4 requests
+	{"internal/payables/erp", either, adapters},                                                                          // its subpackages talk to ERP systems
+	{"internal/payables/complete", sqlOnly, services},                                                                    // it writes UBL, and cuts the original out of its interchange
+	{"internal/payables/respond", sqlOnly, services},                                                                     // it writes messages in each syntax
+	{"internal/format/formats", pure, services},                                                                          // it hands the formats to the gateway
 }
 
 // packageRules covers the packages outside internal/.
 var packageRules = []importRule{
 	{"edi", pure, nil},
-	{"lease", pure, nil},
-	{"jsontext", pure, nil},
-	{"cms", pure, nil},
-	{"entity", pure, nil},
-	{"receiptlog", pure, nil},
-	{"compare", pure, []string{"edi", "internal/doc/iban", "internal/doc/notation"}},
+	{"internal/platform/lease", pure, nil},
+	{"internal/platform/jsontext", pure, nil},
+	{"internal/protocol/cms", pure, nil},
+	{"internal/protocol/mimeentity", pure, nil},
+	{"internal/store/receiptlog", pure, nil},
+	{"internal/doc/compare", pure, []string{"edi", "internal/doc/iban", "internal/doc/notation"}},
 	{"edifact", pure, []string{"edi"}},
 	{"x12", pure, []string{"edi"}},
-	{"structure", pure, []string{"edi"}}, // the syntax packages receive it as a function
+	{"edi/structure", pure, []string{"edi"}}, // the syntax packages receive it as a function
 	{"as4/infoset", pure, nil},
 	{"as4/c14n", pure, []string{"as4/infoset"}},
 	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
 
-	{"embeddedpg", sqlOnly, nil},
+	{"internal/postgres/embeddedpg", sqlOnly, nil},
 	{"migrations", sqlOnly, nil},
-	{"columns", sqlOnly, nil},
-	{"months", sqlOnly, nil},
+	{"internal/postgres/pgbulk", sqlOnly, nil},
+	{"internal/postgres/pgpartition", sqlOnly, nil},
 
-	{"documents/roles", pure, []string{"edi"}},
-	{"documents/checks", pure, nil},
-	{"documents/ubl", pure, []string{"documents", "internal/doc/...", "internal/format/..."}},
+	{"internal/doc/roles", pure, []string{"edi"}},
+	{"internal/doc/checks", pure, nil},
+	{"internal/format/docwrite/ubl", pure, []string{"internal/store/documents", "internal/doc/...", "internal/format/..."}},
 	// documents forwards its released mapping functions to the formats.
-	{"documents", sqlOnly, []string{"edi", "columns", "months", "internal/doc/...", "internal/format/..."}},
-	{"dedup", sqlOnly, []string{"edi", "columns", "months", "internal/doc/lineage"}},
-	{"journal", sqlOnly, []string{"edi", "columns", "months"}},
-	{"outbox", sqlOnly, []string{"edi", "columns", "lease", "months"}},
-	{"partners", sqlOnly, []string{"internal/doc/codelist", "edi", "cms", "jsontext", "documents/checks", "documents/roles", "internal/doc/guideset"}},
+	{"internal/store/documents", sqlOnly, []string{"edi", "internal/postgres/pgbulk", "internal/postgres/pgpartition", "internal/doc/...", "internal/format/..."}},
+	{"dedup", sqlOnly, []string{"edi", "internal/postgres/pgbulk", "internal/postgres/pgpartition", "internal/doc/lineage"}},
+	{"internal/store/journal", sqlOnly, []string{"edi", "internal/postgres/pgbulk", "internal/postgres/pgpartition"}},
+	{"internal/store/outbox", sqlOnly, []string{"edi", "internal/postgres/pgbulk", "internal/platform/lease", "internal/postgres/pgpartition"}},
+	{"partners", sqlOnly, []string{"internal/doc/codelist", "edi", "internal/protocol/cms", "internal/platform/jsontext", "internal/doc/checks", "internal/doc/roles", "internal/doc/guideset"}},
 
-	{"node", sqlOnly, slices.Concat(stores, []string{"receiptlog", "internal/outbound"})},
-	{"habits", sqlOnly, slices.Concat(stores, []string{"internal/projection"})}, // for Watcher.Run
+	{"internal/restore/detection", sqlOnly, slices.Concat(stores, []string{"internal/store/receiptlog", "internal/outbound"})},
+	{"internal/projection/baselines", sqlOnly, slices.Concat(stores, []string{"internal/projection"})}, // for Watcher.Run
 	// The gateway receives formats and transports as values.
 	{"gateway", sqlOnly, slices.Concat(stores, content, []string{
 		"internal/inbound/admission", "internal/inbound/doccheck", "internal/inbound/held", "internal/format/unwrap/...", "internal/outbound",
@@ -136,24 +136,24 @@ var packageRules = []importRule{
 		"internal/inbound/recheck", "internal/inbound/recorded", "internal/inbound/refusals",
 		"internal/inbound/missing",
 	})},
-	{"accounts", sqlOnly, slices.Concat(stores, content)},
-	{"purge", sqlOnly, slices.Concat(stores, []string{"accounts", "habits", "internal/inbound/held", "internal/outbound", "internal/projection/...", "internal/payables"})},
+	{"internal/store/accounts", sqlOnly, slices.Concat(stores, content)},
+	{"internal/retention/purge", sqlOnly, slices.Concat(stores, []string{"internal/store/accounts", "internal/projection/baselines", "internal/inbound/held", "internal/outbound", "internal/projection/...", "internal/payables"})},
 
-	{"proxy", httpOnly, nil},
-	{"wire", httpOnly, nil},
-	{"httpin", httpOnly, transport},
+	{"internal/protocol/proxy", httpOnly, nil},
+	{"internal/protocol/httpbody", httpOnly, nil},
+	{"internal/transport/httpin", httpOnly, transport},
 	{"as2", httpOnly, transport},
 	{"as4", httpOnly, transport},
-	{"targets", httpOnly, transport},
-	{"web", httpOnly, slices.Concat(services, []string{"internal/api/...", "internal/console"})},
+	{"internal/outbound/targets", httpOnly, transport},
+	{"web", httpOnly, slices.Concat(services, []string{"internal/api/...", "web"})},
 	{"cmd/edigw", both, slices.Concat(program, []string{"internal/cli"})},
 
 	// No product package may import the following.
-	{"pgtest", both, []string{"embeddedpg", "migrations"}}, // it hands open sockets to pgx
-	{"examples", both, nil},                                // they use edigw from outside
-	{"bench", both, slices.Concat(program, []string{"internal/console", "internal/server/...", "internal/testkit/..."})},
-	{"test", both, []string{"bench/site", "accounts", "dedup", "outbox", "internal/testkit/..."}},
-	{"test/erp", both, []string{"embeddedpg", "internal/payables/erp/tryton/rpc", "internal/testkit/..."}},
+	{"internal/testkit/pgtest", both, []string{"internal/postgres/embeddedpg", "migrations"}}, // it hands open sockets to pgx
+	{"examples", both, nil}, // they use edigw from outside
+	{"bench", both, slices.Concat(program, []string{"web", "internal/server/...", "internal/testkit/..."})},
+	{"test", both, []string{"bench/site", "internal/store/accounts", "dedup", "internal/store/outbox", "internal/testkit/..."}},
+	{"test/erp", both, []string{"internal/postgres/embeddedpg", "internal/payables/erp/tryton/rpc", "internal/testkit/..."}},
 }
 
 // goPackage is the output of `go list -json` for one package.
@@ -175,17 +175,16 @@ func TestImportsFollowLayers(t *testing.T) {
 
 // knowPayables are the packages outside internal/payables that may import it, each with the reason. All others are the core.
 var knowPayables = map[string]string{
-	"purge":                     "a released purge.Purger must spare undecided invoices without any registration",
-	"web":                       "the released type API has the stores as fields",
+	"internal/retention/purge":  "a released purge.Purger must spare undecided invoices without any registration",
 	"internal/server":           "it assembles the program; the packages below it are part of the core",
 	"internal/api/backend":      "it declares the stores of the API",
 	"internal/api/status":       "it presents invoices",
 	"internal/api/invoicequeue": "it registers their queue kinds",
 	"internal/api/apiserver":    "it presents invoices",
-	"internal/console":          "it presents invoices",
+	"web":                       "it presents invoices",
 	"internal/cli/demo":         "it presents invoices",
 	"internal/cli/doctor":       "it reports on the ERP destinations",
-	"internal/scan":             "it applies the checks to files",
+	"internal/payables/scan":    "it applies the checks to files",
 }
 
 func TestTheCoreDoesNotImportPayables(t *testing.T) {
@@ -342,26 +341,26 @@ func TestForbiddenImportsAreReported(t *testing.T) {
 	}{
 		{"allowed imports", fake("gateway", "context", "net/url", pgx, local+"dedup", local+"edi"), ""},
 		{"higher layer", fake("dedup", pgx, local+"gateway"), "dedup may not import gateway"},
-		{"same layer", fake("journal", local+"outbox"), "journal may not import outbox"},
+		{"same layer", fake("internal/store/journal", local+"internal/store/outbox"), "journal may not import outbox"},
 		{"format in the gateway", fake("gateway", local+"edifact"), "gateway may not import edifact"},
-		{"SQL in a transport", fake("httpin", "net/http", pool), "httpin may use HTTP, and may not import " + pool},
+		{"SQL in a transport", fake("internal/transport/httpin", "net/http", pool), "httpin may use HTTP, and may not import " + pool},
 		{"HTTP in the gateway", fake("gateway", "net/http"), "gateway may use SQL, and may not import net/http"},
 		{"socket in a parser", fake("x12", "net"), "x12 may use neither HTTP nor SQL, and may not import net"},
-		{"test database in the product", fake("cmd/edigw", local+"pgtest"), "cmd/edigw may not import pgtest"},
+		{"test database in the product", fake("cmd/edigw", local+"internal/testkit/pgtest"), "cmd/edigw may not import pgtest"},
 		{"test helper in the product", fake("web", local+"internal/testkit"), "web may not import internal/testkit"},
-		{"subpackage", fake("edifact/codes", local+"documents"), "edifact/codes may not import documents"},
+		{"subpackage", fake("edifact/codes", local+"internal/store/documents"), "edifact/codes may not import documents"},
 		{"unlisted package", fake("utils"), "utils has no rule in imports_test.go"},
 		{"unlisted group", fake("internal/utils"), "internal/utils has no rule in imports_test.go"},
 		{"new package in a group", fake("internal/format/idoc", local+"edi", local+"internal/doc/model"), ""},
 		{"higher group", fake("internal/format/idoc", local+"internal/api"), "internal/format/idoc may not import internal/api"},
-		{"import of the platform", fake("dedup", local+"internal/platform/pgtx"), ""},
-		{"SQL through the platform", fake("x12", local+"internal/platform/pgtx"), "x12 may not import internal/platform/pgtx"},
+		{"import of the platform", fake("dedup", local+"internal/postgres/pgtx"), ""},
+		{"SQL through the platform", fake("x12", local+"internal/postgres/pgtx"), "x12 may not import internal/postgres/pgtx"},
 		{"store in the platform", fake("internal/platform/clock", local+"dedup"), "internal/platform/clock may not import dedup"},
 		{"HTTP and SQL together", fake("internal/transport/ftp", "net", pgx), "internal/transport/ftp may use HTTP, and may not import " + pgx},
 		{"gateway in one of its stages", fake("internal/inbound/held", local+"gateway"), "internal/inbound/held may not import gateway"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if diff := cmp.Diff(c.want, strings.Join(importViolations([]goPackage{c.p, fake("internal/platform/pgtx", pgx)}), "\n")); diff != "" {
+			if diff := cmp.Diff(c.want, strings.Join(importViolations([]goPackage{c.p, fake("internal/postgres/pgtx", pgx)}), "\n")); diff != "" {
 				t.Error(diff)
 			}
 		})

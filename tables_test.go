@@ -16,13 +16,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/internal/retention/inventory"
 )
 
 // owners maps each table to the only package whose SQL may name it.
 var owners = func() map[string]string {
 	// The view document_line joins document_line_pack and document_line_row.
-	owners := map[string]string{"document_line": "documents"}
+	owners := map[string]string{"document_line": "internal/store/documents"}
 	for _, rule := range inventory.Catalogue {
 		owners[rule.Table] = rule.Owner
 	}
@@ -34,14 +34,14 @@ var owners = func() map[string]string {
 var readers = map[string][]string{
 	"internal/payables/erp": {"document", "payment", "organisation", "books", "service_health"}, // for released invoices without a hand-over, payment_checks and the wake-up
 	"internal/payables":     {"outbound_message", "payment", "supplier_response"},               // for the date of the orders that the purge is about to delete, and timers
-	"internal/platform/undelivered": {"outbox", "effect", "subscription", "subscription_event", "subscription_stream",
+	"internal/store/undelivered": {"outbox", "effect", "subscription", "subscription_event", "subscription_stream",
 		"original_invoice", "partner"}, // for the one definition of the data that a delivery still needs
-	"outbox":                    {"partner", "organisation", "document"}, // for the partners that a subscription selects, and outdated events
+	"internal/store/outbox":     {"partner", "organisation", "document"}, // for the partners that a subscription selects, and outdated events
 	"internal/payables/payment": {"document", "recovery_decision"},       // for the partner of an invoice that has no status, and lost revocations
 	"internal/payables/invoices": {"document", "payment", "payment_start", "erp_handover", "inbox", "variant",
 		"message_state", "drift_alert", "delivery", "job_set_aside"},
 	"internal/api/queue":             {"delivery", "document", "document_decision", "habit", "job", "node", "partner", "subscription", "subscription_stream", "subscription_event", "outbox"}, // for only those rows that have a problem
-	"internal/server/recovery":       {"document", "audit_entry", "outbox", "subscription_event", "partner", "node"},                                                                          // for the files and versions that a restore leaves uncertain
+	"internal/restore/recovery":      {"document", "audit_entry", "outbox", "subscription_event", "partner", "node"},                                                                          // for the files and versions that a restore leaves uncertain
 	"internal/inbound/doccheck":      {"document", "document_decision", "drift_copy", "drift_alert"},                                                                                          // for the evidence about a message
 	"internal/inbound/later":         {"document", "document_decision", "inbox", "variant"},                                                                                                   // for the messages that followed a drift
 	"internal/inbound/recheck":       {"drift_alert", "document_decision"},                                                                                                                    // for the drifts that a posting concerns
@@ -51,12 +51,12 @@ var readers = map[string][]string{
 	"internal/projection/conversion": {"node"},                                                                                                                                                // for the last checkpoint of an earlier release
 	"internal/server": {"job", "job_set_aside", "effect", "effect_pause", "subscription_stream", "subscription_event", "outbound_message",
 		"drift_recheck", "service_health", "report_recount", "node", "node_return", "source", "source_status", "habit_pass", "purge"}, // for the timers and heartbeats of the wake-up
-	"purge": {"partner_revision", "delivery", "acknowledgement", "inbox",
+	"internal/retention/purge": {"partner_revision", "delivery", "acknowledgement", "inbox",
 		"variant", "functional_acknowledgement", "document_key", "report_count", "report_invoice", "job_set_aside"}, // for a partner's copies under a hub, and the partners with work
 	"internal/projection/archive": {"payload", "outbound_message"}, // for the partners with work
 	"internal/projection/arrivals": {"document", "drift_alert", "audit_entry", "inbox", "variant",
 		"message_state"}, // for the payloads from which earlier releases posted documents
-	"internal/projection/inventory": slices.Collect(maps.Keys(owners)), // its catalogue has a retention rule for every table
+	"internal/retention/inventory": slices.Collect(maps.Keys(owners)), // its catalogue has a retention rule for every table
 }
 
 func TestOnlyTheOwnerUsesATable(t *testing.T) {

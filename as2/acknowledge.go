@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

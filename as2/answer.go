@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
 )
 
 // MDNTarget is the name of the outbox target that delivers asynchronous MDNs.
@@ -190,7 +190,7 @@ func sentence(s string) string {
 // acknowledge sends the committed response, or an empty 204 if the MDN is asynchronous.
 func (h *Handler) acknowledge(w http.ResponseWriter, o *opened, r *gateway.Receipt) (status int, lost error) {
 	if r == nil { // the request was itself an MDN
-		return http.StatusOK, wire.Send(w, http.StatusOK, nil)
+		return http.StatusOK, httpbody.Send(w, http.StatusOK, nil)
 	}
 	answer := r.Rendered
 	if o.delivery.Elsewhere != nil && answer.Status == http.StatusOK {
@@ -211,7 +211,7 @@ func write(w http.ResponseWriter, a gateway.Rendered) error {
 		// Header.Set would canonicalise this to As2-From, and some products need the RFC 4130 spelling.
 		w.Header()[f.Name] = []string{f.Value}
 	}
-	return wire.Send(w, a.Status, a.Body)
+	return httpbody.Send(w, a.Status, a.Body)
 }
 
 // refuse responds to an error of open or Receive. Internal errors become 503, so that the sender retries. unread means
@@ -220,7 +220,7 @@ func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, o *opened, err 
 	var ours *refusal
 	errors.As(err, &ours)
 	if unread {
-		wire.LeaveUnread(w, r, ours != nil && ours.broken)
+		httpbody.LeaveUnread(w, r, ours != nil && ours.broken)
 	}
 	answer := gateway.Rendered{Status: http.StatusServiceUnavailable}
 	var failed error

@@ -14,9 +14,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -30,7 +30,7 @@ func document(content []byte) *channel.Message {
 // verifyEvidence checks the signature of a stored MDN, and returns the MDN.
 func verifyEvidence(t *testing.T, p *partners.Partner, evidence []byte) *Notification {
 	t.Helper()
-	e, err := entity.Parse(evidence)
+	e, err := mimeentity.Parse(evidence)
 	if err != nil {
 		t.Fatal(err)
 	}

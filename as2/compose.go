@@ -10,7 +10,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // Composed is a MIME entity whose Content-* fields are kept separate from its body, as HTTP requires.

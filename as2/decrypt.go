@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/edigw/edigw/cms"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -112,7 +112,7 @@ func (o *opening) checkedOf(compressed, content []byte) []byte {
 		}
 		return compressed
 	case partners.AS2MICOfBody:
-		if e, err := entity.Parse(content); err == nil && entity.HasHeader(content) {
+		if e, err := mimeentity.Parse(content); err == nil && mimeentity.HasHeader(content) {
 			return e.Body
 		}
 	}

@@ -9,15 +9,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/refusals"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/wire"
 )
 
 // deliver builds the gateway delivery. For a fault, its payload is the body as received.
@@ -38,7 +38,7 @@ func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) (err 
 	o.elsewhere(d)
 	if f := o.fault; f != nil {
 		d.Filename = outerEntity(r.Header, nil).Filename()
-		d.Evidence = []gateway.Exhibit{gateway.AsRequest(wire.ReadingHeader(r.Header), d.Payload)}
+		d.Evidence = []gateway.Exhibit{gateway.AsRequest(httpbody.ReadingHeader(r.Header), d.Payload)}
 		d.Diagnosis = o.diagnosis()
 		d.Fault = &gateway.Rejection{Answer: gateway.ToldFaulty, Reason: f.Reason, Detail: f.Detail}
 		switch f.Reason {

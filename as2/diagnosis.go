@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // Causes that are more specific than a Reason.

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 	"github.com/edigw/edigw/partners"
 )
 

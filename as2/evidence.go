@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // without returns header and entity with the payload cut out, and the position of the cut, so that the payload is not

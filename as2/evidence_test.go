@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -79,7 +79,7 @@ func TestEvidenceIsVerifiedByOpenssl(t *testing.T) {
 		{"the signature in DER", func() Composed {
 			c := signed(all.partner, odd)
 			at, end := bytes.Index(c.Body, []byte("MII")), bytes.LastIndex(c.Body, []byte("\r\n--"))
-			der, err := entity.Decode("base64", c.Body[at:end])
+			der, err := mimeentity.Decode("base64", c.Body[at:end])
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // Fault describes why a message was rejected. It is reported to the partner in the MDN.

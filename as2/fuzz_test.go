@@ -9,7 +9,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/admission"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/wire"
 )
 
 // Transport identifies AS2 in keys, metrics and logs.
@@ -135,7 +135,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *Handler) told(w http.ResponseWriter, status int, body []byte) {
-	_ = wire.Send(w, status, body) // nothing depends on this response arriving
+	_ = httpbody.Send(w, status, body) // nothing depends on this response arriving
 }
 
 func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
@@ -195,7 +195,7 @@ func (h *Handler) post(w http.ResponseWriter, r *http.Request) {
 	h.Metrics.Count(line, h.now())
 	line.Write(r.Context(), h.log())
 	if unread {
-		wire.Linger(w, r)
+		httpbody.Linger(w, r)
 	}
 }
 

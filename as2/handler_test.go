@@ -21,8 +21,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/internal/testkit/pdftest"
 	"github.com/edigw/edigw/partners"
 )
@@ -233,7 +233,7 @@ func TestServe(t *testing.T) {
 			}
 			at := x.Stretches[0].At
 			whole := string(rest[:at]) + in.payloads[0] + string(rest[at:])
-			e, err := entity.Parse([]byte(whole))
+			e, err := mimeentity.Parse([]byte(whole))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -257,7 +257,7 @@ func TestServe(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		e, err := entity.Parse(kept)
+		e, err := mimeentity.Parse(kept)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // product is the Reporting-UA name (RFC 8098 §3.2.1).

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -20,8 +20,8 @@ func given() MDN {
 }
 
 // answered is a rendered MDN as HTTP brings it.
-func answered(r gateway.Rendered) *entity.Entity {
-	return &entity.Entity{Body: bytes.Clone(r.Body), Fields: []entity.Field{{Name: "Content-Type", Value: r.ContentType}}}
+func answered(r gateway.Rendered) *mimeentity.Entity {
+	return &mimeentity.Entity{Body: bytes.Clone(r.Body), Fields: []mimeentity.Field{{Name: "Content-Type", Value: r.ContentType}}}
 }
 
 func TestMDN(t *testing.T) {
@@ -33,7 +33,7 @@ func TestMDN(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		boundary := entity.ParseValue(r.ContentType).Get("boundary")
+		boundary := mimeentity.ParseValue(r.ContentType).Get("boundary")
 		want := strings.ReplaceAll(strings.ReplaceAll(`--B
 Content-Type: text/plain; charset=us-ascii
 Content-Transfer-Encoding: 7bit
@@ -173,7 +173,7 @@ func TestParseDisposition(t *testing.T) {
 }
 
 func TestParseReport(t *testing.T) {
-	report := func(parts ...string) *entity.Entity {
+	report := func(parts ...string) *mimeentity.Entity {
 		body := "before\r\n"
 		for _, p := range parts {
 			body += "--b\r\n" + strings.ReplaceAll(p, "\n", "\r\n") + "\r\n"
@@ -181,7 +181,7 @@ func TestParseReport(t *testing.T) {
 		return received(Composed{ContentType: "multipart/report; boundary=b", Body: []byte(body + "--b--\r\n")})
 	}
 	const text = "Content-Type: text/plain\n\nThank you.\n"
-	for name, c := range map[string]*entity.Entity{
+	for name, c := range map[string]*mimeentity.Entity{
 		"as RFC 4130 has it":                  report(text, "Content-Type: message/disposition-notification\n\nReporting-UA: x\nOriginal-Message-ID: <a@b>\nDisposition: automatic-action/MDN-sent-automatically; processed\nReceived-content-MIC: AQID, sha1\n"),
 		"the other way round, and upper case": report("Content-Type: MESSAGE/Disposition-Notification\n\nREPORTING-UA: x\nORIGINAL-MESSAGE-ID: <a@b>\nDISPOSITION: automatic-action/MDN-sent-automatically;processed\nRECEIVED-CONTENT-MIC: AQID,SHA-1\n", text),
 		"a blank line before the fields":      report(text, "Content-Type: message/disposition-notification\n\n\nReporting-UA: x\nOriginal-Message-ID: <a@b>\nDisposition: automatic-action/MDN-sent-automatically; processed\nReceived-content-MIC: AQID, sha1\n"),
@@ -199,7 +199,7 @@ func TestParseReport(t *testing.T) {
 			}
 		})
 	}
-	for name, c := range map[string]*entity.Entity{"no such part": report(text), "no disposition": report("Content-Type: message/disposition-notification\n\nReporting-UA: x\n"),
+	for name, c := range map[string]*mimeentity.Entity{"no such part": report(text), "no disposition": report("Content-Type: message/disposition-notification\n\nReporting-UA: x\n"),
 		"no boundary": received(Composed{ContentType: "multipart/report", Body: []byte("x")})} {
 		t.Run("it is no MDN: "+name, func(t *testing.T) {
 			if n, err := ParseReport(c); err == nil {

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 )
 
 // Notification is an MDN received from a partner.
@@ -25,7 +25,7 @@ var errNoNotification = errors.New("the report has no message/disposition-notifi
 //
 // QUIRK: ParseReport accepts parts in any order, a blank line before the fields, folded or base64-encoded fields, and
 // text before the report.
-func ParseReport(report *entity.Entity) (*Notification, error) {
+func ParseReport(report *mimeentity.Entity) (*Notification, error) {
 	m, err := report.Multipart()
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func ParseReport(report *entity.Entity) (*Notification, error) {
 		switch t := p.ContentType().Word; {
 		case t == "message/disposition-notification" && !found:
 			found = true
-			fields, err := entity.Parse(bytes.TrimLeft(body, "\r\n \t"))
+			fields, err := mimeentity.Parse(bytes.TrimLeft(body, "\r\n \t"))
 			if err != nil {
 				return nil, err
 			}
@@ -57,7 +57,7 @@ func ParseReport(report *entity.Entity) (*Notification, error) {
 	return n, nil
 }
 
-func (n *Notification) read(fields *entity.Entity) (err error) {
+func (n *Notification) read(fields *mimeentity.Entity) (err error) {
 	for _, f := range fields.Fields {
 		switch strings.ToLower(f.Name) {
 		case "error", "warning", "failure":

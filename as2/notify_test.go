@@ -16,9 +16,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

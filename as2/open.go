@@ -9,14 +9,14 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/wire"
 )
 
 // waitingCopyBytes is the largest concurrent copy of a message that is read and waits for the first copy's response. A
@@ -36,7 +36,7 @@ type opened struct {
 	address       string       // of the client
 	memory        *reservation // for decoding; nil for a plain body
 	m             *Opened
-	report        *entity.Entity // set if the request is an MDN
+	report        *mimeentity.Entity // set if the request is an MDN
 	notified      *Notification
 	signing       *Key // signs the MDN; nil if it is unsigned
 	fault         *Fault
@@ -198,22 +198,22 @@ func (h *Handler) take(w http.ResponseWriter, r *http.Request, o *opened, limits
 	if r.ContentLength > limit {
 		return large
 	}
-	body := wire.NewBody(w, r, limit, limits.Pace)
+	body := httpbody.NewBody(w, r, limit, limits.Pace)
 	body.Steady = true
 	o.entry.MayGo(func() { body.Cut(gateway.ErrCrowded) })
 	in, err := take(h.Spool, o.partner, body, r.ContentLength, limit)
 	body.Release()
 	o.entry.Stays()
 	switch {
-	case errors.Is(err, gateway.ErrTooLarge), errors.Is(err, wire.ErrLarge):
+	case errors.Is(err, gateway.ErrTooLarge), errors.Is(err, httpbody.ErrLarge):
 		return large
 	case errors.Is(err, gateway.ErrSpoolShare):
 		return &refusal{status: http.StatusServiceUnavailable, reason: "spool-share", cause: gateway.ErrCrowded}
 	case errors.Is(err, gateway.ErrSpoolFull):
 		return &refusal{status: http.StatusServiceUnavailable, reason: "spool-full", cause: err}
-	case errors.Is(err, wire.ErrSlow):
+	case errors.Is(err, httpbody.ErrSlow):
 		return &refusal{status: http.StatusRequestTimeout, reason: "request-timeout", text: "Timed out reading the request body. Resend the message.", broken: true, cause: err}
-	case errors.Is(err, wire.ErrIncomplete):
+	case errors.Is(err, httpbody.ErrIncomplete):
 		return &refusal{status: http.StatusBadRequest, reason: "incomplete-body", text: "The request body is incomplete. Resend the message.", broken: true, cause: err}
 	case err != nil:
 		return err
@@ -232,7 +232,7 @@ func hasContentCoding(h http.Header) bool {
 		return false
 	case "7bit", "8bit", "binary", "base64", "quoted-printable":
 		// QUIRK: Apache Camel repeats the MIME transfer encoding here, but applies it only once.
-		return coding != entity.ParseValue(h.Get("Content-Transfer-Encoding")).Word
+		return coding != mimeentity.ParseValue(h.Get("Content-Transfer-Encoding")).Word
 	}
 	return true
 }
@@ -240,7 +240,7 @@ func hasContentCoding(h http.Header) bool {
 // isPlain reports whether the body is the payload itself and needs no decoding.
 func isPlain(h http.Header) bool {
 	t := outerEntity(h, nil).ContentType()
-	encoding := entity.ParseValue(h.Get("Content-Transfer-Encoding")).Word
+	encoding := mimeentity.ParseValue(h.Get("Content-Transfer-Encoding")).Word
 	return !isCMS(t) && !strings.HasPrefix(t.Word, "multipart/") && encoding != "base64" && encoding != "quoted-printable"
 }
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/cms"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -37,9 +37,9 @@ type Opener struct {
 
 // Opened is a decoded message. If decoding fails, it holds whatever was decoded up to that point.
 type Opened struct {
-	Parts  []Part         // in order
-	Report *entity.Entity // set if the message is an MDN (RFC 4130 §7.4)
-	MIC    MIC            // the MIC to report in the MDN; zero if it could not be computed
+	Parts  []Part             // in order
+	Report *mimeentity.Entity // set if the message is an MDN (RFC 4130 §7.4)
+	MIC    MIC                // the MIC to report in the MDN; zero if it could not be computed
 
 	Encrypted  bool
 	Compressed bool
@@ -81,7 +81,7 @@ func (m *Opened) size() (n int64) {
 // Open decodes a message. The message may be encrypted, compressed and signed, at most once each and in any order (RFC
 // 4130 §5.2, RFC 5402 §3). Any error is either a *Fault or an error returned by Keys or Room. The message is decrypted
 // in place, so Open may overwrite the body.
-func (o *Opener) Open(outer *entity.Entity, wanted Wanted) (*Opened, error) {
+func (o *Opener) Open(outer *mimeentity.Entity, wanted Wanted) (*Opened, error) {
 	op := &opening{Opener: o, m: &Opened{}, left: o.Max}
 	if op.left == 0 {
 		op.left = defaultMaxBytes
@@ -120,7 +120,7 @@ type opening struct {
 }
 
 // layer decodes an entity recursively.
-func (o *opening) layer(e *entity.Entity) error {
+func (o *opening) layer(e *mimeentity.Entity) error {
 	if o.depth++; o.depth > maxLayers {
 		return malformed(nil, "The message has more than %d nested MIME layers.", maxLayers)
 	}
@@ -147,7 +147,7 @@ func (o *opening) layer(e *entity.Entity) error {
 // isCMS reports whether an entity is a CMS message (RFC 8551 §3.2).
 //
 // QUIRK: some senders indicate this only by the file name.
-func isCMS(t entity.Value) bool {
+func isCMS(t mimeentity.Value) bool {
 	switch t.Word {
 	case "application/pkcs7-mime", "application/x-pkcs7-mime":
 		return true
@@ -159,7 +159,7 @@ func isCMS(t entity.Value) bool {
 }
 
 // cms decodes a CMS message by its content type OID. smime-type is ignored because it is often wrong or missing.
-func (o *opening) cms(e *entity.Entity) error {
+func (o *opening) cms(e *mimeentity.Entity) error {
 	if o.malleable() && garbled(e) {
 		return malformed(nil, "The header of the signed or compressed part is malformed.")
 	}
@@ -194,7 +194,7 @@ func (o *opening) malleable() bool { return o.m.Encrypted && !o.sealed && !o.m.S
 // garbled reports whether a header contains characters that no valid header has. Unsigned headers are parsed
 // leniently, and an injected CBC block decrypts to random bytes; without this check the outcome would reveal whether
 // those include a line break or a quote.
-func garbled(e *entity.Entity) bool {
+func garbled(e *mimeentity.Entity) bool {
 	for _, c := range e.Header() {
 		if (c < ' ' || c > '~') && c != '\t' && c != '\r' && c != '\n' {
 			return true
@@ -207,12 +207,12 @@ func garbled(e *entity.Entity) bool {
 //
 // QUIRK: proxies and libraries decode base64 but keep Content-Transfer-Encoding, or the reverse. DER and BER start
 // with 0x30, and their base64 with M.
-func (o *opening) cmsBytes(e *entity.Entity) ([]byte, error) {
-	if len(e.Body) > 0 && e.Body[0] == 0x30 && !entity.IsBase64(e.Body) {
+func (o *opening) cmsBytes(e *mimeentity.Entity) ([]byte, error) {
+	if len(e.Body) > 0 && e.Body[0] == 0x30 && !mimeentity.IsBase64(e.Body) {
 		return e.Body, nil
 	}
 	encoding := e.Get("Content-Transfer-Encoding")
-	if word := entity.ParseValue(encoding).Word; word != "base64" && word != "quoted-printable" && entity.IsBase64(e.Body) {
+	if word := mimeentity.ParseValue(encoding).Word; word != "base64" && word != "quoted-printable" && mimeentity.IsBase64(e.Body) {
 		encoding = "base64"
 	}
 	return o.decode(encoding, e.Body)
@@ -220,12 +220,12 @@ func (o *opening) cmsBytes(e *entity.Entity) ([]byte, error) {
 
 // decode reverses a transfer encoding in reserved memory. The result is never longer than the body.
 func (o *opening) decode(encoding string, body []byte) ([]byte, error) {
-	if word := entity.ParseValue(encoding).Word; word == "base64" || word == "quoted-printable" {
+	if word := mimeentity.ParseValue(encoding).Word; word == "base64" || word == "quoted-printable" {
 		if err := o.reserve(len(body)); err != nil {
 			return nil, err
 		}
 	}
-	return entity.Decode(encoding, body)
+	return mimeentity.Decode(encoding, body)
 }
 
 // reserve reserves n more bytes. It returns ErrNoRoom, or a fault if the message could never have that much.
@@ -253,8 +253,8 @@ func isMemoryError(err error) bool { return errors.Is(err, ErrNoRoom) || errors.
 //
 // QUIRK: some senders encrypt the bare interchange, without the MIME entity that RFC 4130 §5.2 requires.
 func (o *opening) inner(content []byte) error {
-	if entity.HasHeader(content) {
-		e, err := entity.Parse(content)
+	if mimeentity.HasHeader(content) {
+		e, err := mimeentity.Parse(content)
 		if err != nil {
 			return mimeFault(err, "A MIME header in the message is malformed.")
 		}
@@ -263,18 +263,18 @@ func (o *opening) inner(content []byte) error {
 	if !o.leads(content) {
 		return malformed(nil, "The encrypted or compressed content is neither a MIME entity nor an interchange.")
 	}
-	return o.layer(&entity.Entity{Raw: content, Body: content, Fields: []entity.Field{{Name: "Content-Type", Value: "application/octet-stream"}}})
+	return o.layer(&mimeentity.Entity{Raw: content, Body: content, Fields: []mimeentity.Field{{Name: "Content-Type", Value: "application/octet-stream"}}})
 }
 
 // mimeFault describes an error from package entity. It names the limit that was exceeded, if any, and otherwise uses
 // text.
 func mimeFault(err error, text string) error {
 	switch {
-	case errors.Is(err, entity.ErrHeader):
+	case errors.Is(err, mimeentity.ErrHeader):
 		return malformed(err, "A MIME header in the message has more than %d fields or %d bytes. Send fewer or shorter "+
-			"header fields.", entity.MaxFields, entity.MaxHeader)
-	case errors.Is(err, entity.ErrParts):
-		return malformed(err, "A multipart body has more than %d parts. Split the message.", entity.MaxParts)
+			"header fields.", mimeentity.MaxFields, mimeentity.MaxHeader)
+	case errors.Is(err, mimeentity.ErrParts):
+		return malformed(err, "A multipart body has more than %d parts. Split the message.", mimeentity.MaxParts)
 	}
 	return malformed(err, "%s", text)
 }
@@ -282,7 +282,7 @@ func mimeFault(err error, text string) error {
 func (o *opening) leads(text []byte) bool { return o.Leads == nil || o.Leads(text) }
 
 // attachments decodes the parts of a multipart body in order (RFC 6362).
-func (o *opening) attachments(e *entity.Entity) error {
+func (o *opening) attachments(e *mimeentity.Entity) error {
 	m, err := e.Multipart()
 	switch {
 	case err != nil:
@@ -302,7 +302,7 @@ func (o *opening) attachments(e *entity.Entity) error {
 }
 
 // part adds one attachment.
-func (o *opening) part(e *entity.Entity) error {
+func (o *opening) part(e *mimeentity.Entity) error {
 	if len(o.m.Parts) == maxAttachments {
 		return malformed(nil, "The message has more than %d parts.", maxAttachments)
 	}
@@ -341,7 +341,7 @@ func (o *opening) required() error {
 // check computes the MIC (RFC 4130 §7.3.1, RFC 5402 §4). For a signed message it covers the signed entity and uses
 // the signature's algorithm (§7.4.3). Otherwise it uses the first requested algorithm and covers the decrypted or
 // decompressed entity with its header, or a plain body without one.
-func (o *opening) check(outer *entity.Entity, wanted Wanted) error {
+func (o *opening) check(outer *mimeentity.Entity, wanted Wanted) error {
 	switch {
 	case o.m.Signed && o.Partner.AS2.MICRequested && len(wanted.MICs) > 0:
 	case o.m.Signed:

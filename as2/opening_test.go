@@ -20,8 +20,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/cms"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -110,13 +110,13 @@ func opener(p *partners.Partner) *Opener {
 }
 
 // received is a composed message as HTTP brings it.
-func received(c Composed) *entity.Entity {
-	e := &entity.Entity{Body: bytes.Clone(c.Body), Fields: []entity.Field{{Name: "Content-Type", Value: c.ContentType}}}
+func received(c Composed) *mimeentity.Entity {
+	e := &mimeentity.Entity{Body: bytes.Clone(c.Body), Fields: []mimeentity.Field{{Name: "Content-Type", Value: c.ContentType}}}
 	if c.Encoding != "" {
-		e.Fields = append(e.Fields, entity.Field{Name: "Content-Transfer-Encoding", Value: c.Encoding})
+		e.Fields = append(e.Fields, mimeentity.Field{Name: "Content-Transfer-Encoding", Value: c.Encoding})
 	}
 	if c.Disposition != "" {
-		e.Fields = append(e.Fields, entity.Field{Name: "Content-Disposition", Value: c.Disposition})
+		e.Fields = append(e.Fields, mimeentity.Field{Name: "Content-Disposition", Value: c.Disposition})
 	}
 	return e
 }

@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 	"github.com/edigw/edigw/partners"
 )
 

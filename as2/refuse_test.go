@@ -11,8 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -83,7 +83,7 @@ func TestRefuse(t *testing.T) {
 			if a.says() != "200 processed/error: unknown-trading-partner" {
 				t.Errorf("%v: got %s", fields, a.says())
 			}
-			body := strings.NewReplacer("NOBODY", "X", "TALQUIST-AS2", "X", "talquist-as2", "X", "NORDHAFEN-AS2", "X", entity.ParseValue(a.header.Get("Content-Type")).Get("boundary"), "B").Replace(string(a.body))
+			body := strings.NewReplacer("NOBODY", "X", "TALQUIST-AS2", "X", "talquist-as2", "X", "NORDHAFEN-AS2", "X", mimeentity.ParseValue(a.header.Get("Content-Type")).Get("boundary"), "B").Replace(string(a.body))
 			bodies = append(bodies, body)
 			none := in.send(edifact, append(fields, "Disposition-Notification-To: -")...)
 			if none.status != http.StatusForbidden {
@@ -92,7 +92,7 @@ func TestRefuse(t *testing.T) {
 		}
 		in.partner.Active = false
 		a := in.send(edifact)
-		bodies = append(bodies, strings.NewReplacer("TALQUIST-AS2", "X", "NORDHAFEN-AS2", "X", entity.ParseValue(a.header.Get("Content-Type")).Get("boundary"), "B").Replace(string(a.body)))
+		bodies = append(bodies, strings.NewReplacer("TALQUIST-AS2", "X", "NORDHAFEN-AS2", "X", mimeentity.ParseValue(a.header.Get("Content-Type")).Get("boundary"), "B").Replace(string(a.body)))
 		for _, b := range bodies[1:] {
 			if diff := cmp.Diff(bodies[0], b); diff != "" {
 				t.Error(diff)

@@ -10,15 +10,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/cms"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/partners"
 )
 
 // request reads a header with its body, with or without a request line before it, as
 // net/http does: folds are joined.
-func request(t *testing.T, raw []byte) (http.Header, *entity.Entity) {
+func request(t *testing.T, raw []byte) (http.Header, *mimeentity.Entity) {
 	t.Helper()
 	head, body, ok := bytes.Cut(raw, []byte("\r\n\r\n"))
 	end := "\r\n\r\n"

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/header"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/wire"
 )
 
 // Sender sends messages according to a partner's as2.send settings and verifies the MDNs.
@@ -112,7 +112,7 @@ func (s *Sender) Send(ctx context.Context, p *partners.Partner, o Outgoing) (*Se
 	case !response.OK():
 		sent.Evidence = response.Evidence()
 		err := channel.RetryAfter(fmt.Errorf("%s returned %s", r.URL.Host, response.Explained()), response.Header)
-		if wire.Taken(response.Status) {
+		if httpbody.Taken(response.Status) {
 			return sent, fmt.Errorf("%w: %w", ErrLost, err)
 		}
 		return sent, err

@@ -16,7 +16,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

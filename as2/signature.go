@@ -9,14 +9,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/cms"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
 // signed verifies multipart/signed (RFC 1847 §2.1, RFC 8551 §3.5.3) and decodes exactly the bytes that the signature
 // covers.
-func (o *opening) signed(e *entity.Entity) error {
+func (o *opening) signed(e *mimeentity.Entity) error {
 	if o.malleable() && garbled(e) {
 		return malformed(nil, "The header of the signed message is malformed.")
 	}
@@ -55,7 +55,7 @@ func (o *opening) signed(e *entity.Entity) error {
 		if canonical, other := withoutLoneLF(content.Raw); other && o.verify(s, cms.InMemory(canonical)) == nil {
 			o.note("signed with CRLF line endings but sent with LF")
 			err = nil
-			if content, err = entity.Parse(canonical); err != nil {
+			if content, err = mimeentity.Parse(canonical); err != nil {
 				return mimeFault(err, "The header of the signed part is malformed.")
 			}
 			changed = true
@@ -78,12 +78,12 @@ func (o *opening) signed(e *entity.Entity) error {
 
 // mayHaveChanged reports whether the line endings of a signed part may have been converted in transit, which is not so
 // for a binary part.
-func mayHaveChanged(e *entity.Entity) bool {
-	return entity.ParseValue(e.Get("Content-Transfer-Encoding")).Word != "binary"
+func mayHaveChanged(e *mimeentity.Entity) bool {
+	return mimeentity.ParseValue(e.Get("Content-Transfer-Encoding")).Word != "binary"
 }
 
 // opaque verifies a SignedData with embedded content (RFC 8551 §3.5.2).
-func (o *opening) opaque(e *entity.Entity, der []byte) error {
+func (o *opening) opaque(e *mimeentity.Entity, der []byte) error {
 	s, err := cms.ParseSigned(der, cms.Limits{})
 	if err != nil {
 		return o.unreadable(err)
@@ -209,7 +209,7 @@ func (o *opening) recognise(c *partners.Certificate, v *cms.Verified) error {
 }
 
 // keep saves the signed entity as evidence, with the content headers if they came from HTTP.
-func (o *opening) keep(e *entity.Entity) {
+func (o *opening) keep(e *mimeentity.Entity) {
 	if e.Raw != nil {
 		o.m.Entity = e.Raw
 		return

@@ -16,11 +16,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/cms"
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/proxy"
 )
 
 // Tried is the result of a simulated delivery.
@@ -153,7 +153,7 @@ func (h *Handler) read(ctx context.Context, p *partners.Partner, answer gateway.
 	if k != nil {
 		us.Certificates = append(us.Certificates, &partners.Certificate{Label: k.Label, Purposes: []string{partners.AS2Sign}, X509: k.Certificates[0]})
 	}
-	m, err := (&Opener{Partner: us, Now: h.now()}).Open(&entity.Entity{Body: bytes.Clone(answer.Body), Fields: []entity.Field{{Name: "Content-Type", Value: answer.ContentType}}}, Wanted{})
+	m, err := (&Opener{Partner: us, Now: h.now()}).Open(&mimeentity.Entity{Body: bytes.Clone(answer.Body), Fields: []mimeentity.Field{{Name: "Content-Type", Value: answer.ContentType}}}, Wanted{})
 	if err != nil {
 		return fmt.Errorf("parse the generated MDN: %w", err)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -30,9 +30,9 @@ type envelopeReader struct {
 	from   io.Reader
 	limits Limits
 	spool  *gateway.Spool
-	parts  *entity.Reader // nil if the body is a bare SOAP envelope
-	start  string         // Content-ID of the SOAP part; "" is the first part
-	entry  *gateway.Entry // nil until the delivery is admitted
+	parts  *mimeentity.Reader // nil if the body is a bare SOAP envelope
+	start  string             // Content-ID of the SOAP part; "" is the first part
+	entry  *gateway.Entry     // nil until the delivery is admitted
 
 	soap   []byte
 	root   string        // Content-ID of the SOAP part; "" if it has none
@@ -47,7 +47,7 @@ const (
 )
 
 func misframed(format string, args ...any) error {
-	return &entity.Misframed{Text: fmt.Sprintf(format, args...)}
+	return &mimeentity.Misframed{Text: fmt.Sprintf(format, args...)}
 }
 
 // earlyBytes bounds the attachments before the SOAP part, whose sender is still unknown.
@@ -84,7 +84,7 @@ func readEnvelope(contentType string, from io.Reader, l Limits, spool *gateway.S
 		e.soap, err = soapPart(from)
 		return e, err
 	}
-	if e.parts, err = entity.NewReader(from, boundary); err != nil {
+	if e.parts, err = mimeentity.NewReader(from, boundary); err != nil {
 		return e, err
 	}
 	early := int64(0)
@@ -170,7 +170,7 @@ func (e *envelopeReader) rest(p *partners.Partner) error {
 	return err
 }
 
-func (e *envelopeReader) take(p *entity.Part, from io.Reader, of *partners.Partner, limit int64) (*attachment, error) {
+func (e *envelopeReader) take(p *mimeentity.Part, from io.Reader, of *partners.Partner, limit int64) (*attachment, error) {
 	if len(e.before)+len(e.taken) >= maxParts {
 		return nil, misframed("the message has more than %d attachments", maxParts)
 	}
@@ -195,7 +195,7 @@ func (e *envelopeReader) take(p *entity.Part, from io.Reader, of *partners.Partn
 		}
 		a.name = m.Word
 	}
-	a.file = entity.Filename(p.Get("Content-Disposition"), p.Get("Content-Type"))
+	a.file = mimeentity.Filename(p.Get("Content-Disposition"), p.Get("Content-Type"))
 	var err error
 	a.spooled, err = e.entry.TakeUnhashed(e.spool, of, from, -1, limit, spooledOf(e.taken)...)
 	return a, err

@@ -12,7 +12,7 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 var bitmap = "BM" + strings.Repeat("\x01\x02\x80\xfe", 50)

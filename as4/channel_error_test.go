@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 func TestUnsignedErrorEndsTheAttemptsWithItsReason(t *testing.T) {

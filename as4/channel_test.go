@@ -11,9 +11,9 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -37,7 +37,7 @@ func TestChannel(t *testing.T) {
 			if err != nil || !receipt.Confirmed || !receipt.Signed {
 				t.Fatalf("got %+v, %v", receipt, err)
 			}
-			e, err := entity.Parse(receipt.Evidence)
+			e, err := mimeentity.Parse(receipt.Evidence)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -14,7 +14,7 @@ import (
 	"github.com/beevik/etree"
 
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
 )
 
 // Payload is an attachment of an outbound message.

@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // What is kept of a message proves afterwards who sent it: the signature verifies

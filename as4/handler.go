@@ -12,9 +12,9 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/admission"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/wire"
 )
 
 // Transport identifies AS4 in keys, metrics and logs.
@@ -112,7 +112,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Metrics.Count(line, h.now())
 	line.Write(r.Context(), h.log())
 	if unread {
-		wire.Linger(w, r)
+		httpbody.Linger(w, r)
 	}
 }
 

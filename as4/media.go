@@ -4,12 +4,12 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 )
 
 // mediaType parses a Content-Type leniently (RFC 2045 §5.1), but rejects anything ambiguous.
-func mediaType(s string) (entity.Value, error) {
-	m := entity.ParseValue(s)
+func mediaType(s string) (mimeentity.Value, error) {
+	m := mimeentity.ParseValue(s)
 	if kind, sub, ok := strings.Cut(m.Word, "/"); !ok || kind == "" || sub == "" || strings.ContainsAny(m.Word, `"=,`) {
 		return m, errors.New("expected a media type such as application/soap+xml")
 	}

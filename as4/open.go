@@ -12,13 +12,13 @@ import (
 
 	"github.com/edigw/edigw/as4/infoset"
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/entity"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/admission"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/wire"
 )
 
 // opened is the state of one request. Fields stay zero until their stage is reached.
@@ -70,7 +70,7 @@ func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Clie
 	limits := h.Limits.withDefaults()
 	o := &opened{answering: answering{h: h}, request: h.request(w, r, client, limits)}
 	if r.ContentLength > limits.MaxBody {
-		return o, limits.spoolFault(wire.ErrLarge)
+		return o, limits.spoolFault(httpbody.ErrLarge)
 	}
 	if coding := strings.ToLower(strings.TrimSpace(r.Header.Get("Content-Encoding"))); coding != "" && coding != "identity" {
 		return o, &notSOAP{code: "Sender", text: fmt.Sprintf("Content-Encoding %.40q is not supported; compress "+
@@ -346,10 +346,10 @@ func (o *opened) binding(p *verifiedMessage) []byte {
 
 // framingError maps a MIME framing error to its ebMS error.
 func framingError(err error) error {
-	if m := (*entity.Misframed)(nil); errors.As(err, &m) {
+	if m := (*mimeentity.Misframed)(nil); errors.As(err, &m) {
 		return faulty(MimeInconsistency, "%s", m.Text)
 	}
-	if errors.Is(err, entity.ErrEncoding) {
+	if errors.Is(err, mimeentity.ErrEncoding) {
 		return faulty(MimeInconsistency, "%v", err)
 	}
 	return err

@@ -12,9 +12,9 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/unwrap"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/wire"
 )
 
 // content is the payload of a message: its decompressed attachments, concatenated in PartInfo order.
@@ -188,14 +188,14 @@ func (j *joined) open() error {
 	}
 	j.from, j.at, j.sum = opened, opened, sha256.New()
 	if j.infos[i].CompressionType != "" {
-		j.at = unzip{&wire.Unzip{From: opened, Ratio: j.limits.MaxRatio}, j.parts[i].ContentID}
+		j.at = unzip{&httpbody.Unzip{From: opened, Ratio: j.limits.MaxRatio}, j.parts[i].ContentID}
 	}
 	return nil
 }
 
 // unzip maps decompression errors to ebMS errors (AS4 profile §3.2).
 type unzip struct {
-	*wire.Unzip
+	*httpbody.Unzip
 	id string
 }
 
@@ -203,9 +203,9 @@ type unzip struct {
 func (u unzip) Read(b []byte) (int, error) {
 	n, err := u.Unzip.Read(b)
 	switch {
-	case errors.Is(err, wire.ErrRatio):
+	case errors.Is(err, httpbody.ErrRatio):
 		err = &Error{Code: DecompressionFailure, Reason: "compression-ratio", Detail: fmt.Sprintf("attachment %.80q decompresses to more than %d times its size; send it uncompressed", u.id, u.Ratio)}
-	case errors.Is(err, wire.ErrNotGzip):
+	case errors.Is(err, httpbody.ErrNotGzip):
 		err = &Error{Code: DecompressionFailure, Detail: fmt.Sprintf("attachment %.80q has a CompressionType but is not valid gzip", u.id), Cause: err}
 	}
 	return n, err

@@ -13,8 +13,8 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/proxy"
 )
 
 func TestProfiles(t *testing.T) {

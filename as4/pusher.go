@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 )
 
 // reasonOf returns the reason, from a fixed set, and the error to log for err.
@@ -23,9 +23,9 @@ func reasonOf(err error) (string, error) {
 		return e.reason(), err
 	case errors.As(err, &n):
 		return "soap-fault", err
-	case errors.Is(err, wire.ErrSlow):
+	case errors.Is(err, httpbody.ErrSlow):
 		return "request-timeout", err
-	case errors.Is(err, wire.ErrIncomplete):
+	case errors.Is(err, httpbody.ErrIncomplete):
 		return "incomplete-body", err
 	case errors.As(err, &s):
 		return "error-signal", err
@@ -52,7 +52,7 @@ func (o *opened) refusal(ctx context.Context, err error) (gateway.Rendered, erro
 		return o.errors(statusError, e)
 	case errors.As(err, &n):
 		return o.notSOAP(n)
-	case errors.Is(err, wire.ErrSlow), errors.Is(err, wire.ErrIncomplete):
+	case errors.Is(err, httpbody.ErrSlow), errors.Is(err, httpbody.ErrIncomplete):
 		return o.errors(statusFault, faulty(MimeInconsistency, "the request body is incomplete after %d bytes; "+
 			"nothing was processed, so resend the message", o.request.Size()))
 	case errors.As(err, &s):
@@ -110,7 +110,7 @@ func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client
 		Diagnosis: o.diagnosis(refused)}
 	if len(o.request.kept) > 0 && o.request.ended {
 		d.Payload, d.SHA256 = edi.Bytes(o.request.kept), sha256.Sum256(o.request.kept)
-		d.Evidence = []gateway.Exhibit{gateway.AsRequest(wire.ReadingHeader(o.request.header), d.Payload)}
+		d.Evidence = []gateway.Exhibit{gateway.AsRequest(httpbody.ReadingHeader(o.request.header), d.Payload)}
 	}
 	var theirs *gateway.Rejection
 	if _, err := h.Receive(context.WithoutCancel(ctx), d); err != nil && !errors.As(err, &theirs) {
@@ -122,7 +122,7 @@ func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client
 // send writes a response. unread means that the request body was not read to its end.
 func send(w http.ResponseWriter, r *http.Request, a gateway.Rendered, unread bool) error {
 	if unread {
-		wire.LeaveUnread(w, r, false)
+		httpbody.LeaveUnread(w, r, false)
 	}
 	if a.ContentType != "" {
 		w.Header().Set("Content-Type", a.ContentType)
@@ -130,5 +130,5 @@ func send(w http.ResponseWriter, r *http.Request, a gateway.Rendered, unread boo
 	for _, f := range a.Fields {
 		w.Header().Set(f.Name, f.Value)
 	}
-	return wire.Send(w, a.Status, a.Body)
+	return httpbody.Send(w, a.Status, a.Body)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

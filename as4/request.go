@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/admission"
-	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 )
 
 // Limits bounds the resources used to receive a request. Zero values select the defaults.
@@ -28,7 +28,7 @@ type Limits struct {
 const (
 	DefaultMaxBody     = 2 << 30
 	DefaultMaxRatio    = 200
-	DefaultPace        = wire.DefaultPace
+	DefaultPace        = httpbody.DefaultPace
 	DefaultMaxUnproved = 64 << 20
 
 	keptBytes   = 1 << 20  // largest request that is copied for the quarantine
@@ -54,7 +54,7 @@ func (l Limits) withDefaults() Limits {
 // request is a request body. Until its sender is authenticated, one timeout covers all of it and its bytes count
 // against Limits.MaxUnproved.
 type request struct {
-	*wire.Body
+	*httpbody.Body
 	preAuth *gateway.Guest // nil once the sender is authenticated
 	header  http.Header
 	kept    []byte           // copy of the body for the quarantine; nil if it is too large
@@ -63,7 +63,7 @@ type request struct {
 }
 
 func (h *Handler) request(w http.ResponseWriter, r *http.Request, client proxy.Client, limits Limits) *request {
-	q := &request{Body: wire.NewBody(w, r, limits.MaxBody, limits.Pace), preAuth: h.preAuth.Enter(nil, client.Address, 0, limits.MaxUnproved), header: r.Header}
+	q := &request{Body: httpbody.NewBody(w, r, limits.MaxBody, limits.Pace), preAuth: h.preAuth.Enter(nil, client.Address, 0, limits.MaxUnproved), header: r.Header}
 	q.capture = h.captures.Lease("")
 	if r.ContentLength <= keptBytes {
 		q.kept = []byte{}
@@ -113,7 +113,7 @@ func (q *request) keep(data []byte) {
 // spoolFault maps an error of reading or spooling to the one that is reported.
 func (l Limits) spoolFault(err error) error {
 	switch {
-	case errors.Is(err, wire.ErrLarge), errors.Is(err, gateway.ErrTooLarge):
+	case errors.Is(err, httpbody.ErrLarge), errors.Is(err, gateway.ErrTooLarge):
 		return faulty(ProcessingModeMismatch, "the message or its decompressed payloads exceed %d bytes; split the "+
 			"interchanges across several messages", l.MaxBody)
 	case errors.Is(err, gateway.ErrSpoolShare):

@@ -31,13 +31,13 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // identity is a key with its certificate.

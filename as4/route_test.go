@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

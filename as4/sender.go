@@ -12,7 +12,7 @@ import (
 
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/partners"
 )
 

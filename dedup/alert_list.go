@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // Undecided is a value of AlertFilter.State that matches open, in_review and awaiting_approval.
@@ -37,7 +37,7 @@ func (s Alerts) Get(ctx context.Context, partner string, alert uuid.UUID) (*Aler
 // List returns the matching alerts, newest first.
 func (s Alerts) List(ctx context.Context, f AlertFilter) ([]*Alert, error) {
 	sql, args := f.statement()
-	alerts, err := columns.Page(ctx, s.Pool, sql, args, scanAlert)
+	alerts, err := pgbulk.Page(ctx, s.Pool, sql, args, scanAlert)
 	if err != nil {
 		return nil, fmt.Errorf("list drift alerts: %w", err)
 	}
@@ -46,7 +46,7 @@ func (s Alerts) List(ctx context.Context, f AlertFilter) ([]*Alert, error) {
 
 // UndecidedAfter returns up to limit undecided alerts of a partner that were opened after the given one, oldest first.
 func (s Alerts) UndecidedAfter(ctx context.Context, partner string, after uuid.UUID, limit int) ([]*Alert, error) {
-	alerts, err := columns.Page(ctx, s.Pool, `
+	alerts, err := pgbulk.Page(ctx, s.Pool, `
 		select `+alertColumns+` from drift_alert a
 		where a.partner_id || '' = $2 and a.state in ('open', 'in_review', 'awaiting_approval') and a.alert_id > $3
 		order by a.alert_id limit $1`, []any{limit, partner, after}, scanAlert)

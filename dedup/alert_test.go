@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // alert is a drift of k whose digest has the first byte 0.

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // LetterFilter selects keys for Dead and Unfinished. Empty fields match everything.
@@ -18,7 +18,7 @@ type LetterFilter struct {
 
 // Dead returns the keys that have a dead message, with all their variants, ordered by partner and key.
 func (s Inbox) Dead(ctx context.Context, f LetterFilter) ([]*Key, error) {
-	var q columns.Search
+	var q pgbulk.Search
 	list, err := s.keys(ctx, `select `+keyColumns+` from inbox i`+f.where(&q)+` and (hold & 8) <> 0`+f.order(&q), &q)
 	if err != nil {
 		return nil, fmt.Errorf("list dead letters: %w", err)
@@ -40,7 +40,7 @@ func (s Inbox) Reevaluable(ctx context.Context, f LetterFilter) ([]*Key, error) 
 
 // unfinishedOr returns the unfinished keys, and those whose inbox row meets one of the conditions.
 func (s Inbox) unfinishedOr(ctx context.Context, f LetterFilter, conditions ...string) ([]*Key, error) {
-	var q columns.Search
+	var q pgbulk.Search
 	where, order := f.where(&q), f.order(&q)
 	others := ""
 	for _, condition := range conditions {
@@ -56,7 +56,7 @@ func (s Inbox) unfinishedOr(ctx context.Context, f LetterFilter, conditions ...s
 	return list, nil
 }
 
-func (f LetterFilter) where(q *columns.Search) string {
+func (f LetterFilter) where(q *pgbulk.Search) string {
 	q.Is(`partner_id`, f.Partner)
 	q.Is(`message_id`, f.MessageID)
 	if f.Partner != "" && f.After.Partner <= f.Partner { // a row comparison would scan the index from the partner's first key
@@ -67,12 +67,12 @@ func (f LetterFilter) where(q *columns.Search) string {
 	return q.Where()
 }
 
-func (f LetterFilter) order(q *columns.Search) string {
+func (f LetterFilter) order(q *pgbulk.Search) string {
 	return q.Bind(` order by partner_id, message_id limit ?`, f.Limit)
 }
 
 // keys loads the keys that a query selects, ordered by partner and key.
-func (s Inbox) keys(ctx context.Context, sql string, q *columns.Search) ([]*Key, error) {
+func (s Inbox) keys(ctx context.Context, sql string, q *pgbulk.Search) ([]*Key, error) {
 	keys, err := s.found(ctx, sql, q.Args...)
 	return slices.SortedFunc(maps.Values(keys), func(a, b *Key) int { return a.Compare(b.Ref) }), err
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // DocumentDecision records why a message was posted, absorbed or held. There is none for a plain new document, for a
@@ -51,9 +51,9 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 	if len(list) == 0 {
 		return
 	}
-	var partner, key, variant, index, rule, action, heldBy, originalPartner, originalID, originalNumber columns.Column
-	var class, format, typeCode, function, number, supplier, currency, amount, cancellation, test, storedKey columns.Column
-	var deliveryNotes, heldContent, heldStamp columns.Column
+	var partner, key, variant, index, rule, action, heldBy, originalPartner, originalID, originalNumber pgbulk.Column
+	var class, format, typeCode, function, number, supplier, currency, amount, cancellation, test, storedKey pgbulk.Column
+	var deliveryNotes, heldContent, heldStamp pgbulk.Column
 	for i := range list {
 		d := &list[i]
 		partner.Text(d.Key.Partner)
@@ -99,7 +99,7 @@ func QueueDocumentDecisions(b *pgx.Batch, list []DocumentDecision) {
 			heldStamp.Text(d.HeldStamp)
 		}
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		insert into document_decision (partner_id, message_id, payload_sha256, `+documentDecisionColumns+`, held_content, held_stamp)
 		select unnest($1::text[]), unnest($2::text[]), unnest($3::bytea[]), unnest($4::integer[]), unnest($5::text[]),
 			unnest($6::text[]), unnest($7::text[]), unnest($8::text[]), unnest($9::uuid[]), unnest($10::text[]),
@@ -123,7 +123,7 @@ func recordable(text string) string {
 }
 
 // DocumentDecisions returns at most limit decisions about the messages of a variant, in order, starting at index from.
-func DocumentDecisions(ctx context.Context, q months.Querier, key Ref, variant [32]byte, from, limit int) ([]DocumentDecision, error) {
+func DocumentDecisions(ctx context.Context, q pgpartition.Querier, key Ref, variant [32]byte, from, limit int) ([]DocumentDecision, error) {
 	rows, err := q.Query(ctx, `
 		select partner_id, message_id, payload_sha256, `+documentDecisionColumns+` from document_decision
 		where partner_id = $1 and message_id = $2 and payload_sha256 = $3 and message_index >= $4
@@ -139,7 +139,7 @@ func DocumentDecisions(ctx context.Context, q months.Querier, key Ref, variant [
 }
 
 // EachDecision passes the decisions about some messages of a variant to visit, in order. The indexes must be sorted.
-func EachDecision(ctx context.Context, q months.Querier, key Ref, variant [32]byte, indexes []int, visit func(*DocumentDecision)) error {
+func EachDecision(ctx context.Context, q pgpartition.Querier, key Ref, variant [32]byte, indexes []int, visit func(*DocumentDecision)) error {
 	const pageSize = 1000
 	for len(indexes) > 0 {
 		from := indexes[0]

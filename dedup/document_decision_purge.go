@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
 )
 
 // PurgeDocumentDecisions examines the decisions of at most limit interchange keys that follow after, and returns the
@@ -59,7 +59,7 @@ func PurgeDocumentDecisions(ctx context.Context, tx pgx.Tx, after Ref, limit int
 
 // OriginalsInReview returns those of the documents with which a held message is being compared. Unlike InReview, it
 // finds an original under another number or partner.
-func OriginalsInReview(ctx context.Context, q months.Querier, documents []uuid.UUID) (ids []uuid.UUID, err error) {
+func OriginalsInReview(ctx context.Context, q pgpartition.Querier, documents []uuid.UUID) (ids []uuid.UUID, err error) {
 	if err := q.QueryRow(ctx, `
 		select array_agg(distinct d.original_id)
 		from drift_alert a join document_decision d using (partner_id, message_id)

@@ -6,9 +6,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/lineage"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // GuardRef is a document key: it identifies a partner's business document independently of the interchange. See
@@ -28,7 +28,7 @@ const guardBatch = 20_000
 // callback is called for each key that did not already exist.
 func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 	for part := range slices.Chunk(guards, guardBatch) {
-		var partner, key, contents, document, messageID, stamp, purgeOn columns.Column
+		var partner, key, contents, document, messageID, stamp, purgeOn pgbulk.Column
 		for _, g := range part {
 			partner.Text(g.Partner)
 			key.Bytes(g.Key[:])
@@ -38,7 +38,7 @@ func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 			stamp.Text(g.Stamp)
 			purgeOn.Date(g.PurgeOn)
 		}
-		columns.Queue(b, `
+		pgbulk.Queue(b, `
 			insert into document_key (partner_id, document_key, contents, document_ids, message_id, stamp, purge_on)
 			select unnest($1::text[]), unnest($2::bytea[]), unnest($3::bytea[]), array[unnest($4::uuid[])], unnest($5::text[]), unnest($6::text[]),
 				unnest($7::date[])

@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // NumberLock identifies the lock on one of a partner's document numbers. Transactions that post documents with the
@@ -29,17 +29,17 @@ func (l NumberLock) Compare(o NumberLock) int {
 // transaction ends, by which time the row has been deleted.
 func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, imported func(i int)) {
 	slices.SortFunc(locks, NumberLock.Compare)
-	var partner, hash columns.Column
+	var partner, hash pgbulk.Column
 	for _, l := range slices.Compact(locks) {
 		partner.Text(l.Partner)
 		hash.Int8(int64(l.Hash))
 	}
-	columns.Queue(b, `insert into document_lock (partner_id, number_hash) select unnest($1::text[]), unnest($2::int8[])`,
+	pgbulk.Queue(b, `insert into document_lock (partner_id, number_hash) select unnest($1::text[]), unnest($2::int8[])`,
 		&partner, &hash)
 	probePartner, probeKey := guardRefColumns(probes)
 	// The statistics always call the table empty, so a plain join would scan all its dead rows. The lateral subquery
 	// forces one index probe per lock. The subselects hide the array lengths, so that the generic plan is kept.
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		with released as (
 			delete from document_lock l
 			where array_position((select $3::text[]), l.partner_id) is not null and l.ctid = any (array (
@@ -57,7 +57,7 @@ func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, impor
 func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
 	if len(refs) > 0 {
 		partner, key := guardRefColumns(refs)
-		columns.Queue(b, selectImported, partner, key).Query(places(imported))
+		pgbulk.Queue(b, selectImported, partner, key).Query(places(imported))
 	}
 }
 
@@ -74,8 +74,8 @@ const selectImported = `
 			where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key and g.imported
 			offset 0) end`
 
-func guardRefColumns(refs []GuardRef) (partner, key *columns.Column) {
-	partner, key = &columns.Column{}, &columns.Column{}
+func guardRefColumns(refs []GuardRef) (partner, key *pgbulk.Column) {
+	partner, key = &pgbulk.Column{}, &pgbulk.Column{}
 	for i := range refs {
 		partner.Text(refs[i].Partner)
 		key.Bytes(refs[i].Key[:])
@@ -99,7 +99,7 @@ func places(each func(i int)) func(pgx.Rows) error {
 func QueueGuardRelease(b *pgx.Batch, refs []GuardRef) {
 	if len(refs) > 0 {
 		partner, key := guardRefColumns(refs)
-		columns.Queue(b, `
+		pgbulk.Queue(b, `
 			delete from document_key g using unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
 			where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`, partner, key)
 	}

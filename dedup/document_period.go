@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
 // HasDocuments reports whether a partner has a document key, posted or imported, that was first used in one of the periods.

@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // Import is a row of key_import: a file of keys or a folder of payloads from a former gateway, and the progress of
@@ -156,13 +156,13 @@ func (s Inbox) GetImport(ctx context.Context, id uuid.UUID) (Import, error) {
 // which the keys' retention period is counted.
 func QueueImportedKeys(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	var c rowColumns
-	var firstAt, lastAt columns.Column
+	var firstAt, lastAt pgbulk.Column
 	for _, k := range keys {
 		c.key(k)
 		firstAt.Time(k.FirstAt)
 		lastAt.Time(k.LastAt)
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		insert into inbox (partner_id, message_id, kind, epoch, hold, purge_on, payload_sha256, state, variant_epoch, answer, messages,
 			delivery_id, first_at, last_at, content_sha256, content_version)
 		select unnest($1::text[]), unnest($2::text[]), unnest($3::int2[]), unnest($4::int4[]), unnest($5::int2[]), unnest($6::date[]),
@@ -187,12 +187,12 @@ func QueueImportedKeys(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 // variant does not change.
 func QueueImportedVariants(b *pgx.Batch, keys []*Key) {
 	var c rowColumns
-	var lastAt columns.Column
+	var lastAt pgbulk.Column
 	for _, k := range keys {
 		c.key(k)
 		lastAt.Time(k.LastAt)
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		with added as (
 			insert into variant (partner_id, message_id, payload_sha256, content_sha256, content_version, state, answer, messages,
 				delivery_id)
@@ -211,14 +211,14 @@ func QueueImportedVariants(b *pgx.Batch, keys []*Key) {
 // if both the given key and the stored key have digests, and no stored variant has the digest of the given key's first
 // variant.
 func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
-	var partner, id, sha columns.Column
+	var partner, id, sha pgbulk.Column
 	for _, k := range keys {
 		v := k.Variants[0]
 		partner.Text(k.Partner)
 		id.Text(k.ID)
 		sha.Bytes(digest(v.SHA256, v.NoDigest))
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		select k.place,
 			k.sha is not null and i.payload_sha256 is not null and i.payload_sha256 <> k.sha and not exists (
 				select from variant v
@@ -240,14 +240,14 @@ func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 // must have one entry for each of them. The "inserted" callback is called for each key that did not already exist.
 func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, inserted func(GuardRef)) {
 	for from := 0; from < len(guards); from += guardBatch {
-		var partner, key, purgeOn, at columns.Column
+		var partner, key, purgeOn, at pgbulk.Column
 		for i := from; i < min(from+guardBatch, len(guards)); i++ {
 			partner.Text(guards[i].Partner)
 			key.Bytes(guards[i].Key[:])
 			purgeOn.Date(guards[i].PurgeOn)
 			at.Time(firstAt[i])
 		}
-		columns.Queue(b, `
+		pgbulk.Queue(b, `
 			insert into document_key (partner_id, document_key, contents, document_ids, imported, purge_on, first_at)
 			select unnest($1::text[]), unnest($2::bytea[]), '', '{}', true, unnest($3::date[]), unnest($4::timestamptz[])
 			on conflict do nothing
@@ -259,12 +259,12 @@ func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, ins
 // QueueKnownGuards calls the "found" callback for each document key that exists.
 func QueueKnownGuards(b *pgx.Batch, guards []*Guard, found func(GuardRef)) {
 	for from := 0; from < len(guards); from += guardBatch {
-		var partner, key columns.Column
+		var partner, key pgbulk.Column
 		for _, g := range guards[from:min(from+guardBatch, len(guards))] {
 			partner.Text(g.Partner)
 			key.Bytes(g.Key[:])
 		}
-		columns.Queue(b, `
+		pgbulk.Queue(b, `
 			select g.partner_id, g.document_key
 			from document_key g join unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
 				on g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key`, &partner, &key,

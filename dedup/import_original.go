@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // UnseenOriginal returns the imported variant of k if this gateway has never had its bytes, and nil otherwise. The
@@ -40,7 +40,7 @@ const uncheckedAdoption = `kind = 2 and state = 2 and content_version = 0 and pa
 
 // UncheckedAdoptions returns the keys that have an UncheckedAdoption, ordered by partner and key.
 func (s Inbox) UncheckedAdoptions(ctx context.Context, f LetterFilter) ([]*Key, error) {
-	var q columns.Search
+	var q pgbulk.Search
 	list, err := s.keys(ctx, `select `+keyColumns+` from inbox i`+f.where(&q)+` and `+uncheckedAdoption+f.order(&q), &q)
 	if err != nil {
 		return nil, fmt.Errorf("list unchecked duplicates of imported keys: %w", err)

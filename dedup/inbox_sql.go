@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // Querier is a pool, a connection or a transaction.
@@ -24,18 +24,18 @@ var _ Querier = (*pgxpool.Pool)(nil)
 
 // rowColumns holds rows of inbox or variant as column arrays, so that one statement can write any number of them.
 type rowColumns struct {
-	partner, id            columns.Column
-	kind, epoch            columns.Column
-	current, hold          columns.Column
-	purgeOn, carried       columns.Column
-	sha, content           columns.Column
-	version, state         columns.Column
-	variantEpoch           columns.Column
-	via, answer            columns.Column
-	messages, delivery     columns.Column
-	payload, ack, alert    columns.Column
-	payloadMonth, ackMonth columns.Column
-	offset, length         columns.Column
+	partner, id            pgbulk.Column
+	kind, epoch            pgbulk.Column
+	current, hold          pgbulk.Column
+	purgeOn, carried       pgbulk.Column
+	sha, content           pgbulk.Column
+	version, state         pgbulk.Column
+	variantEpoch           pgbulk.Column
+	via, answer            pgbulk.Column
+	messages, delivery     pgbulk.Column
+	payload, ack, alert    pgbulk.Column
+	payloadMonth, ackMonth pgbulk.Column
+	offset, length         pgbulk.Column
 }
 
 func (c *rowColumns) variant(v *Variant) {
@@ -104,7 +104,7 @@ func QueueClaim(b *pgx.Batch, keys []*Key, inserted func(Ref)) {
 	for _, k := range keys {
 		c.key(k)
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		insert into inbox (partner_id, message_id, kind, epoch, current_sha256, hold, purge_on, carried,
 			payload_sha256, content_sha256, content_version, state, variant_epoch, via, answer, messages,
 			delivery_id, payload_id, payload_month, payload_offset, payload_length, ack_id, ack_month, alert_id)
@@ -270,7 +270,7 @@ func QueueChanges(b *pgx.Batch, keys []*Key) {
 	if add.id.Rows() == 0 {
 		return
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		insert into variant (partner_id, message_id, payload_sha256, content_sha256, content_version, state, variant_epoch, via, answer,
 			messages, delivery_id, payload_id, payload_month, payload_offset, payload_length, ack_id, ack_month, alert_id, first_at)
 		select unnest($1::text[]), unnest($2::text[]), unnest($3::bytea[]), unnest($4::bytea[]), unnest($5::int2[]), unnest($6::int2[]),

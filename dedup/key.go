@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
 // MaxKey is the maximum length of a key in bytes. A longer key is never truncated; it is replaced by "sha256:"

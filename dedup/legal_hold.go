@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
 )
 
 // LegalHold exempts a key and all its dependent data from purging until a user releases it.
@@ -81,7 +81,7 @@ type HoldsMark struct {
 }
 
 // MarkHolds returns the current HoldsMark.
-func MarkHolds(ctx context.Context, q months.Querier) (m HoldsMark, err error) {
+func MarkHolds(ctx context.Context, q pgpartition.Querier) (m HoldsMark, err error) {
 	if err := q.QueryRow(ctx, `
 		select count(*), coalesce(sum(hashtextextended(partner_id || e'\t' || message_id, extract(epoch from held_at)::bigint)::numeric) % 9223372036854775807, 0)::bigint
 		from legal_hold`).Scan(&m.Rows, &m.Of); err != nil {

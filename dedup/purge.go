@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/expiry"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/store/expiry"
 )
 
 // Due is a key whose purge date has passed. The caller decides whether to delete it, based on the current retention
@@ -115,12 +115,12 @@ func locked(ctx context.Context, tx pgx.Tx, rows pgx.Rows, err error) ([]Due, er
 // PagesDue passes all keys that are due for purging, with or without holds, to the callback, one page at a time. All
 // pages come from one snapshot.
 func PagesDue(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]Due) error) error {
-	return months.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.purge_on < $1::date - 1`, []any{today}, page, scanKey, each)
+	return pgpartition.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.purge_on < $1::date - 1`, []any{today}, page, scanKey, each)
 }
 
 // PagesOf is like PagesDue, but reads all keys of one partner.
 func PagesOf(ctx context.Context, tx pgx.Tx, partner string, page int, each func([]Due) error) error {
-	return months.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.partner_id = $1`, []any{partner}, page, scanKey, each)
+	return pgpartition.Pages(ctx, tx, `select `+dueColumns+` from inbox i where i.partner_id = $1`, []any{partner}, page, scanKey, each)
 }
 
 func scanKey(row pgx.CollectableRow) (d Due, err error) { return d, d.scan(row) }
@@ -162,8 +162,8 @@ var dependents = []struct{ kind, table string }{
 }
 
 // CountKeys returns the number of rows and bytes that DeleteKeys would delete, by partner and kind.
-func CountKeys(ctx context.Context, q months.Querier, refs []Ref) (map[string]map[string]months.Has, error) {
-	has := map[string]map[string]months.Has{}
+func CountKeys(ctx context.Context, q pgpartition.Querier, refs []Ref) (map[string]map[string]pgpartition.Has, error) {
+	has := map[string]map[string]pgpartition.Has{}
 	partners, ids := split(refs)
 	for _, h := range append(slices.Clone(dependents), struct{ kind, table string }{"keys", "inbox"}) {
 		rows, err := q.Query(ctx, `
@@ -180,8 +180,8 @@ func CountKeys(ctx context.Context, q months.Querier, refs []Ref) (map[string]ma
 
 // DeleteKeys deletes locked keys and their dependent rows, and returns the number of rows and bytes deleted, by partner
 // and kind.
-func DeleteKeys(ctx context.Context, tx pgx.Tx, refs []Ref) (map[string]map[string]months.Has, error) {
-	has := map[string]map[string]months.Has{}
+func DeleteKeys(ctx context.Context, tx pgx.Tx, refs []Ref) (map[string]map[string]pgpartition.Has, error) {
+	has := map[string]map[string]pgpartition.Has{}
 	partners, ids := split(refs)
 	for _, h := range append(slices.Clone(dependents), struct{ kind, table string }{"keys", "inbox"}) {
 		rows, err := tx.Query(ctx, `
@@ -198,18 +198,18 @@ func DeleteKeys(ctx context.Context, tx pgx.Tx, refs []Ref) (map[string]map[stri
 }
 
 // add adds the per-partner totals in rows to has, under kind.
-func add(has map[string]map[string]months.Has, kind string, rows pgx.Rows, err error) error {
+func add(has map[string]map[string]pgpartition.Has, kind string, rows pgx.Rows, err error) error {
 	if err != nil {
 		return fmt.Errorf("purge %s: %w", kind, err)
 	}
 	var partner string
-	var n months.Has
+	var n pgpartition.Has
 	if _, err := pgx.ForEachRow(rows, []any{&partner, &n.Rows, &n.Bytes}, func() error {
 		if has[partner] == nil {
-			has[partner] = map[string]months.Has{}
+			has[partner] = map[string]pgpartition.Has{}
 		}
 		was := has[partner][kind]
-		has[partner][kind] = months.Has{Rows: was.Rows + n.Rows, Bytes: was.Bytes + n.Bytes}
+		has[partner][kind] = pgpartition.Has{Rows: was.Rows + n.Rows, Bytes: was.Bytes + n.Bytes}
 		return nil
 	}); err != nil {
 		return fmt.Errorf("purge %s: %w", kind, err)
@@ -302,12 +302,12 @@ func TakeGuards(ctx context.Context, tx pgx.Tx, today time.Time, limit int) ([]D
 // PagesOfGuards passes all document keys that are due for purging to the callback, one page at a time. All pages come
 // from one snapshot.
 func PagesOfGuards(ctx context.Context, tx pgx.Tx, today time.Time, page int, each func([]DueGuard) error) error {
-	return months.Pages(ctx, tx, `select `+guardColumns+` from document_key g`+guardKey+` where g.purge_on < $1::date and not g.imported`, []any{today}, page, func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) }, each)
+	return pgpartition.Pages(ctx, tx, `select `+guardColumns+` from document_key g`+guardKey+` where g.purge_on < $1::date and not g.imported`, []any{today}, page, func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) }, each)
 }
 
 // PagesOfShortenedGuards is PagesOfGuards for those of a partner's document keys that ShortenGuards would make due.
 func PagesOfShortenedGuards(ctx context.Context, tx pgx.Tx, partner string, period time.Duration, today time.Time, page int, each func([]DueGuard) error) error {
-	return months.Pages(ctx, tx, `select `+guardColumns+` from document_key g`+guardKey+`
+	return pgpartition.Pages(ctx, tx, `select `+guardColumns+` from document_key g`+guardKey+`
 		where g.partner_id = $1 and `+expiry.LastVersionOf("g")+` < $2 and g.purge_on >= $3::date and not g.imported`,
 		[]any{partner, today.Add(-period), today}, page,
 		func(row pgx.CollectableRow) (g DueGuard, err error) { return g, g.scan(row) }, each)
@@ -364,8 +364,8 @@ func GuardsOn(ctx context.Context, tx pgx.Tx, refs []GuardRef, days []time.Time)
 const copyKept = `interval '90 days'`
 
 // ForgetCopies deletes expired rows from the drift_copy table, up to the given limit.
-func ForgetCopies(ctx context.Context, q months.Querier, limit int) (map[string]map[string]months.Has, error) {
-	has := map[string]map[string]months.Has{}
+func ForgetCopies(ctx context.Context, q pgpartition.Querier, limit int) (map[string]map[string]pgpartition.Has, error) {
+	has := map[string]map[string]pgpartition.Has{}
 	rows, err := q.Query(ctx, `
 		with gone as (
 			delete from drift_copy t
@@ -381,8 +381,8 @@ func ExpireCopies(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Coun
 }
 
 // CountCopies counts the rows that ForgetCopies would delete if it had no limit.
-func CountCopies(ctx context.Context, q months.Querier) (map[string]map[string]months.Has, error) {
-	has := map[string]map[string]months.Has{}
+func CountCopies(ctx context.Context, q pgpartition.Querier) (map[string]map[string]pgpartition.Has, error) {
+	has := map[string]map[string]pgpartition.Has{}
 	rows, err := q.Query(ctx, `
 		select partner_id, count(*), sum(pg_column_size(t.*))::bigint from drift_copy t where opened_at < now() - `+copyKept+` group by 1`)
 	return has, add(has, "drift_copies", rows, err)
@@ -419,7 +419,7 @@ type HeldRows struct {
 }
 
 // HeldDue counts the keys that are due for purging but have a hold.
-func HeldDue(ctx context.Context, q months.Querier, today time.Time) ([]HeldRows, error) {
+func HeldDue(ctx context.Context, q pgpartition.Querier, today time.Time) ([]HeldRows, error) {
 	rows, err := q.Query(ctx, `
 		select partner_id, hold, count(*) from inbox
 		where hold <> 0 and purge_on < $1::date - 1 group by 1, 2`, today)
@@ -437,7 +437,7 @@ func HeldDue(ctx context.Context, q months.Querier, today time.Time) ([]HeldRows
 
 // OldestDue returns the earliest purge date among the keys that are due for purging and have no hold. It returns nil if
 // there are no such keys.
-func OldestDue(ctx context.Context, q months.Querier) (day *time.Time, err error) {
+func OldestDue(ctx context.Context, q pgpartition.Querier) (day *time.Time, err error) {
 	if err := q.QueryRow(ctx, `
 		select min(purge_on) from inbox where hold = 0 and purge_on < `+dueDay).Scan(&day); err != nil {
 		return nil, fmt.Errorf("find the oldest key due for purging: %w", err)
@@ -452,7 +452,7 @@ type Kept struct {
 }
 
 // KeptOf returns the keys in refs that have a hold bit or a legal hold.
-func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, error) {
+func KeptOf(ctx context.Context, q pgpartition.Querier, refs []Ref) (map[Ref]Kept, error) {
 	partners, ids := split(refs)
 	rows, err := q.Query(ctx, `
 		select * from (
@@ -477,7 +477,7 @@ func KeptOf(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]Kept, er
 }
 
 // Known returns the elements of refs for which a key or a legal hold exists.
-func Known(ctx context.Context, q months.Querier, refs []Ref) (map[Ref]bool, error) {
+func Known(ctx context.Context, q pgpartition.Querier, refs []Ref) (map[Ref]bool, error) {
 	partners, ids := split(refs)
 	rows, err := q.Query(ctx, `
 		select k.partner_id, k.message_id
@@ -515,7 +515,7 @@ func (r Reviewed) Has(number string) bool { return r.All || r.Numbers[number] }
 func (r Reviewed) None() bool { return !r.All && len(r.Numbers) == 0 }
 
 // InReview returns the partner's document numbers that are under review.
-func InReview(ctx context.Context, q months.Querier, partner string) (r Reviewed, err error) {
+func InReview(ctx context.Context, q pgpartition.Querier, partner string) (r Reviewed, err error) {
 	rows, err := q.Query(ctx, `
 		select documents from drift_alert
 		where partner_id = $1 and kind = 'document' and state in ('open', 'in_review', 'awaiting_approval')`, partner)
@@ -537,7 +537,7 @@ func InReview(ctx context.Context, q months.Querier, partner string) (r Reviewed
 }
 
 // LegallyHeld returns the partner's keys that are under legal hold.
-func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]string, error) {
+func LegallyHeld(ctx context.Context, q pgpartition.Querier, partner string) ([]string, error) {
 	rows, err := q.Query(ctx, `select message_id from legal_hold where partner_id = $1`, partner)
 	if err == nil {
 		var ids []string
@@ -550,7 +550,7 @@ func LegallyHeld(ctx context.Context, q months.Querier, partner string) ([]strin
 
 // PointedAt reports which of the given payloads are in the held partition, according to at least one of the partner's
 // keys. Such a payload is released when that key is released.
-func PointedAt(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
+func PointedAt(ctx context.Context, q pgpartition.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select payload_id from inbox where partner_id = $1 and payload_id = any($2) and payload_month = '9999-01-01'
 		union

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
 )
 
 // Placed is a key whose payloads and acknowledgements must be kept, because it has a hold bit or a legal hold.
@@ -41,7 +41,7 @@ const misplacedPayloads = `
 // HeldIn returns keys that have a hold, starting after the given key. For each key, it lists the payloads that may be
 // in the partition for the given month. The moved argument lists partners whose payloads might not be in the partition
 // recorded in their keys; for these partners, HeldIn returns every payload outside the held partition.
-func HeldIn(ctx context.Context, q months.Querier, month time.Time, moved []string, after Ref, limit int) ([]Placed, error) {
+func HeldIn(ctx context.Context, q pgpartition.Querier, month time.Time, moved []string, after Ref, limit int) ([]Placed, error) {
 	rows, err := q.Query(ctx, `
 		select e.partner_id, e.message_id, i.hold,
 			exists (select from legal_hold h where h.partner_id = e.partner_id and h.message_id = e.message_id),
@@ -62,7 +62,7 @@ func HeldIn(ctx context.Context, q months.Querier, month time.Time, moved []stri
 }
 
 // HeldLegally returns keys under legal hold, starting after the given one, with their payloads and acknowledgements.
-func HeldLegally(ctx context.Context, q months.Querier, after Ref, limit int) ([]Placed, error) {
+func HeldLegally(ctx context.Context, q pgpartition.Querier, after Ref, limit int) ([]Placed, error) {
 	rows, err := q.Query(ctx, `
 		select k.partner_id, k.message_id,
 			not exists (select from inbox i where i.partner_id = k.partner_id and i.message_id = k.message_id),
@@ -86,7 +86,7 @@ func HeldLegally(ctx context.Context, q months.Querier, after Ref, limit int) ([
 
 // HeldElsewhere returns the payloads that HeldIn would return, grouped by partner. Call it after moving those
 // payloads, to find any whose keys gained a hold in the meantime.
-func HeldElsewhere(ctx context.Context, q months.Querier, month time.Time, moved []string) (map[string][]uuid.UUID, error) {
+func HeldElsewhere(ctx context.Context, q pgpartition.Querier, month time.Time, moved []string) (map[string][]uuid.UUID, error) {
 	rows, err := q.Query(ctx, `select partner_id, payload_id from (`+misplacedPayloads+`) as e`, month, append([]string{}, moved...))
 	if err != nil {
 		return nil, fmt.Errorf("read the payloads of the keys that are on hold: %w", err)
@@ -145,7 +145,7 @@ func Keeps(ctx context.Context, tx pgx.Tx, partner string, keys []string, payloa
 			update `+table+` set payload_month = case when payload_id = any($3) then $5 else payload_month end,
 				ack_month = case when ack_id = any($4) then $5 else ack_month end
 			where partner_id = $1 and message_id = any($2) and (payload_id = any($3) and payload_month <> $5 or ack_id = any($4) and ack_month <> $5)`,
-			partner, keys, append([]uuid.UUID{}, payloads...), append([]uuid.UUID{}, acks...), months.Held); err != nil { // a NULL array would match nothing
+			partner, keys, append([]uuid.UUID{}, payloads...), append([]uuid.UUID{}, acks...), pgpartition.Held); err != nil { // a NULL array would match nothing
 			return fmt.Errorf("mark the payloads as held for partner %s: %w", partner, err)
 		}
 	}
@@ -154,7 +154,7 @@ func Keeps(ctx context.Context, tx pgx.Tx, partner string, keys []string, payloa
 
 // HeldOf reports which of the given payloads and acknowledgements must be kept. A payload outside the held partition
 // must be kept if its key has a hold. Anything that belongs to a key under legal hold must also be kept.
-func HeldOf(ctx context.Context, q months.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
+func HeldOf(ctx context.Context, q pgpartition.Querier, partner string, ids []uuid.UUID) (map[uuid.UUID]bool, error) {
 	rows, err := q.Query(ctx, `
 		select payload_id from inbox where partner_id = $1 and hold <> 0 and payload_month <> '9999-01-01' and payload_id = any($2)
 		union

@@ -6,12 +6,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // PayloadsOf returns the payloads of all variants of the keys, by partner.
-func PayloadsOf(ctx context.Context, q months.Querier, refs []Ref) (map[string][]uuid.UUID, error) {
+func PayloadsOf(ctx context.Context, q pgpartition.Querier, refs []Ref) (map[string][]uuid.UUID, error) {
 	partners, ids := split(refs)
 	payloads := map[string][]uuid.UUID{}
 	var partner string

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/columns"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // Inbox reads keys for the API, the console and the command line.
@@ -43,7 +43,7 @@ func keysOf(source string) string {
 
 // found is like Load for the keys that a query of keyColumns selects. It uses generic plans.
 func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key, error) {
-	keys, b := map[Ref]*Key{}, columns.AsWritten()
+	keys, b := map[Ref]*Key{}, pgbulk.AsWritten()
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error { return scanKeys(rows, keys, false) })
 	if err := s.Pool.SendBatch(ctx, b).Close(); err != nil {
 		return nil, fmt.Errorf("find keys: %w", err)
@@ -52,7 +52,7 @@ func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key
 		return keys, nil
 	}
 	partners, ids := split(slices.Collect(maps.Keys(keys)))
-	b = columns.AsWritten()
+	b = pgbulk.AsWritten()
 	b.Queue(`
 		select `+variantColumns+`, v.first_at
 		from unnest($1::text[], $2::text[]) as k (partner, id),
@@ -68,7 +68,7 @@ func (s Inbox) found(ctx context.Context, sql string, args ...any) (map[Ref]*Key
 func (s Inbox) Completed(ctx context.Context, refs []Ref, most int) ([]Ref, error) {
 	partners, ids := split(refs)
 	// Most refs do not exist in any form, which one probe shows.
-	known, err := columns.Page(ctx, s.Pool, `
+	known, err := pgbulk.Page(ctx, s.Pool, `
 		select i.partner_id, i.message_id
 		from (select k.* from unnest($1::text[], $2::text[]) as k (partner, id),
 			lateral (select from inbox where partner_id = k.partner and message_id >= k.id and message_id < k.id || ';' limit 1) as begun offset 0) as k, lateral (

@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func readFor(t *testing.T, pool *pgxpool.Pool, r dedup.Ref, digests ...[32]byte) *dedup.Key {

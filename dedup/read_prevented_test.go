@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestMayHaveAbsorbedFetchesALargeBatchOnce(t *testing.T) {

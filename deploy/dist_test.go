@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 var compile = flag.Bool("dist", false, "compile the release binary twice, the second time with an empty build cache")

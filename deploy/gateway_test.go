@@ -15,8 +15,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // running is a gateway to which three partners have sent over three transports: a first

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // TestSocketActivation passes two descriptors with systemd's own tool, which starts the gateway at the first

@@ -33,22 +33,22 @@ var (
 // limitSources lists the files whose input limits must all be on the page. The values are exempt constants: they
 // limit output, a cache, a memory estimate, or a small part of something that is limited as a whole.
 var limitSources = map[string][]string{
-	"as2/*.go":                  {"maxErrors", "maxRecipientsShown", "maxBuffered"},
-	"as4/*.go":                  {"maxTold", "maxDetail", "maxProperties", "DefaultMaxUnproved"}, // see TestMemoryBudgetIsDocumented
-	"as4/infoset/*.go":          {"maxInterned"},
-	"as4/c14n/*.go":             nil,
-	"as4/wssec/*.go":            {"longest"},
-	"cms/*.go":                  {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole", "maxKept"},
-	"entity/*.go":               {"maxParameters", "maxPadding", "longestLabel"},
-	"wire/*.go":                 {"maxReadingHeader"},
-	"httpin/*.go":               {"maxItemBytes", "maxErrors", "maxDigestedBody"},
-	"edifact/reader.go":         nil,
-	"x12/reader.go":             nil,
-	"edi/pass.go":               nil,
-	"gateway/receive_walk.go":   nil,
-	"gateway/receive_refuse.go": nil,
-	"gateway/admission*.go":     nil,
-	"internal/server/listen.go": nil,
+	"as2/*.go":                          {"maxErrors", "maxRecipientsShown", "maxBuffered"},
+	"as4/*.go":                          {"maxTold", "maxDetail", "maxProperties", "DefaultMaxUnproved"}, // see TestMemoryBudgetIsDocumented
+	"as4/infoset/*.go":                  {"maxInterned"},
+	"as4/c14n/*.go":                     nil,
+	"as4/wssec/*.go":                    {"longest"},
+	"internal/protocol/cms/*.go":        {"mostUsages", "mostKeyBytes", "mostSerial", "mostAttributes", "mostNameBytes", "mostNameText", "mostKeyInfo", "mostByKey", "mostSignedWhole", "maxKept"},
+	"internal/protocol/mimeentity/*.go": {"maxParameters", "maxPadding", "longestLabel"},
+	"internal/protocol/httpbody/*.go":   {"maxReadingHeader"},
+	"internal/transport/httpin/*.go":    {"maxItemBytes", "maxErrors", "maxDigestedBody"},
+	"edifact/reader.go":                 nil,
+	"x12/reader.go":                     nil,
+	"edi/pass.go":                       nil,
+	"gateway/receive_walk.go":           nil,
+	"gateway/receive_refuse.go":         nil,
+	"gateway/admission*.go":             nil,
+	"internal/server/listen.go":         nil,
 }
 
 // TestLimitsAreDocumented generates the tables of fixed limits, and checks that no limit is missing. It is not parallel,

@@ -37,7 +37,7 @@ func sourceMatches(t *testing.T, glob, pattern string) (names []string) {
 func TestListsAreComplete(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, glob, pattern, page string }{
-		{"HTTP reasons", "httpin/*.go", `reason: +"([a-z-]+)"`, "docs/reference/metrics.md"},
+		{"HTTP reasons", "internal/transport/httpin/*.go", `reason: +"([a-z-]+)"`, "docs/reference/metrics.md"},
 		{"AS2 reasons", "as2/*.go", `reason: +"([a-z0-9-]+)"`, "docs/reference/metrics.md"},
 		{"AS2 errors", "as2/fault.go", `(?m)^\t[a-zA-Z]+ += "([a-z-]+)"$`, "docs/reference/metrics.md"},
 		{"log fields", "gateway/logline.go", `add\(slog\.\w+\("(\w+)"`, "docs/reference/logs.md"},

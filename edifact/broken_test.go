@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/edi/structure"
 )
 
 // unfold reads half a file of testdata/broken: a segment a line, whose terminator

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // A partner with advise_findings learns the text of the rules that it breaks, for which a CONTRL or 997 has no place. A

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/guideset"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/partners"
 )
 

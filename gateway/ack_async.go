@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Elsewhere is the destination of an asynchronous MDN. The MDN is written to the outbox in the same transaction as the

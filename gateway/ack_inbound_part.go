@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // matches reports whether h refers to s, and if so sets the result. For CONTRL that is the result of the message, or

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/partners"
 )
 

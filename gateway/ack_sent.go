@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/platform/header"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/header"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

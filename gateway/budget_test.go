@@ -18,10 +18,10 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // The write budget of a committed INVOIC of 20 lines,

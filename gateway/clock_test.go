@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestClock(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/platform/stableid"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/partners"
 )
 

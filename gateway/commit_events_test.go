@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/test/eventschema"
 )

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // TestGroupConflicts has one partner send deliveries that roll a group back, together with twenty new messages of

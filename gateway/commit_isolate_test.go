@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 

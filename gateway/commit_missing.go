@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/missing"
-	"github.com/edigw/edigw/internal/platform/stagekey"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
 // missingRecords returns a record for everything that the row set acknowledges although it takes no effect. The sender has no

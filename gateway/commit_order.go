@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 )
 
 var errOvertaken = fmt.Errorf("a concurrent transaction has written an earlier version of a document: %w", errRestart)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // PartEndsExhibit is the name of the exhibit that records how the payload of a multipart message is divided. The parts are

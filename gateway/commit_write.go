@@ -8,9 +8,9 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/inbound/missing"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // write is the only writer of documents, for deliveries, groups, deferred jobs, replays and operator decisions. It

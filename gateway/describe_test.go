@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/admission"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // storedPayload receives text, whose first interchange has the reference A, and returns a variant that spans all of it.

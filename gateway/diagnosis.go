@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Diagnosis is the actual cause of a failure. It is shown to operators and never sent to the partner.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/compare"
 )
 
 // openHeldAlerts opens one alert for each class of document that is held in the interchange.

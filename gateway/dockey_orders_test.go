@@ -16,7 +16,7 @@ import (
 // orderMessage returns an input of package documents as the nth interchange of its sender, with pairs of text replaced.
 func orderMessage(t *testing.T, file string, n int, edits ...string) string {
 	t.Helper()
-	b, err := os.ReadFile("../documents/testdata/" + file)
+	b, err := os.ReadFile("../internal/store/documents/testdata/" + file)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/testkit/twin"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/partners"

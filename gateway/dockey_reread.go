@@ -5,12 +5,12 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 

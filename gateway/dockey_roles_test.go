@@ -3,7 +3,7 @@ package gateway_test
 import (
 	"testing"
 
-	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/testkit/twin"
 	"github.com/edigw/edigw/partners"
 )

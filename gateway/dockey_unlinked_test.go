@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // crowdSale is invoice 1001 of supplier n, with an order, a total and an article of its own.

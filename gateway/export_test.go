@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // RefersBack reports whether d gets the finding original-not-found if it is posted without a match.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // States that only later features create are written by fixtures, on both sides:

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/partners"
 )
 

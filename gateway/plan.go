@@ -13,8 +13,8 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // plan is everything that a delivery will write and respond, derived from its keys and the outcome tables. If any key

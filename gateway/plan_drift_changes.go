@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // changesIn returns the dedup.Review.Changes for a comparison. The list is empty only if nothing could be compared.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/compare"
 )
 
 // planTransportKey records the delivery under its transport ID. A new ID gets a row before it is acknowledged, and a

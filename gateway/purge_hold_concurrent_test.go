@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/purge"
 )
 
 // A legal hold protects all data that still exists when the hold is committed.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 // Expired data is kept while it has a hold, and is purged after the hold ends.

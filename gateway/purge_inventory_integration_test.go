@@ -13,9 +13,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/internal/retention/inventory"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // wantInventory compares the named kinds in acme's inventory. A line has the kind, count, oldest date, period, next

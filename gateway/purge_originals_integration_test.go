@@ -8,8 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 func TestPurgeKeepsUndeliveredOriginals(t *testing.T) {

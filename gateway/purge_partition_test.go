@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 // months purges once a month for n months, and returns the sum of went over those runs.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/server/partitions"
-	"github.com/edigw/edigw/purge"
 )
 
 var firstDay = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)

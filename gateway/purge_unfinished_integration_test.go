@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // Expired data is kept while it awaits processing, review or outbound delivery, and is purged afterwards.

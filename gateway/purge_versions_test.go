@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 // reissue is dated a day after the other versions, so it may follow a cancellation without a review.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 )
 
 // unreadyFor is how long a write failure keeps this process unready. It must expire, because a load balancer sends an

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/edigw/edigw/internal/inbound/admission"
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 )
 
 // Receive processes one delivery and returns its receipt. The receipt is durable: it was committed by this call or,

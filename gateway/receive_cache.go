@@ -12,7 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // responseCache caches the keys and acknowledgements of accepted deliveries, so that a flood of retries is answered

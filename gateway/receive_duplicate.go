@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // answerDuplicate returns the stored receipt if every interchange of the delivery is accepted or superseded (rule I2),

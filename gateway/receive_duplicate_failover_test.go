@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestDuplicateIsNotAcknowledgedIfAFailoverLostTheOriginal(t *testing.T) {

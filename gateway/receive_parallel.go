@@ -3,9 +3,9 @@ package gateway
 import (
 	"sync"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // pdfExhibitPrefix returns how the name of a PDF's exhibit begins, given the digest of the invoice that it embeds. The

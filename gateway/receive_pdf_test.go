@@ -15,11 +15,11 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/pdftest"
 	"github.com/edigw/edigw/internal/testkit/twin"
-	"github.com/edigw/edigw/journal"
 )
 
 // hybrid returns a PDF with the given text on its page that embeds the invoices.

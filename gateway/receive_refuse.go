@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Daily limits per partner on stored deliveries that failed verification. They are enough to debug onboarding, but

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // TestQuarantine has two processes refuse at once what fails verification under one name.

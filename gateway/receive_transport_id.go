@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 )
 
 // lookUpFormerTransportID replaces the delivery's transport key with the first of its FormerTransportIDs that is stored.

@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
-	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
 

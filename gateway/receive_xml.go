@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // AddressesOf returns the forms in which an SBDH identifier may be configured: under its ISO 6523 scheme, and under

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/platform/lease"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 )
 
 // Deferred returns the queue of messages that have been acknowledged but not yet processed, for use with

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/partners"
 )
 

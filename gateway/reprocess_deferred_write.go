@@ -12,12 +12,12 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/platform/tracing"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/lease"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
 // deferredRow is the rule that a deferred job applies. It is not in the outcome table, which covers deliveries.

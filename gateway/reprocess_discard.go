@@ -7,8 +7,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Discard permanently abandons the dead and pending messages of an interchange, and cancels its deferred job if one is

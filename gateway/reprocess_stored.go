@@ -9,7 +9,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // readStored reads the bytes of a variant through the spool, like a request body. The caller must close the result.

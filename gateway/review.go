@@ -9,12 +9,12 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/inbound/later"
-	"github.com/edigw/edigw/internal/platform/approval"
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/approval"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Decide applies an operator's decision on a drift alert. It runs in one transaction that locks the alert's key. If

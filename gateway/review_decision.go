@@ -9,8 +9,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/store/approval"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Choice is an operator's decision on a drift alert.

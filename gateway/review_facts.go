@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/inbound/later"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // decisionFacts is the state that a decision is based on. It is stored with a proposal and compared at approval, so its

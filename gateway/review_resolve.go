@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // ResolveEffect lets an operator resolve an outbound delivery that was abandoned or whose outcome is unknown. The

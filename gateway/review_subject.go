@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/later"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // MaxNames bounds the documents that the preview or result of a decision names.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // transportDecisionTask applies a decision on a payload that reused a transport ID. To process the payload, it takes

@@ -7,11 +7,11 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // maxListedDocuments bounds Ruling.Documents.

@@ -5,7 +5,7 @@ package gateway_test
 import (
 	"testing"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // newBulkRig is newRig for thousands of documents. Its sessions plan queries as those of a running gateway do: a plan

@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/platform/tracing"
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 )
 
 // commitTrace is the trace of a delivery's current transaction. It is zero if the delivery is not traced.

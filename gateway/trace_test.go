@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/platform/tracing"
 	"github.com/edigw/edigw/internal/platform/tracing/tracingtest"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/test/eventschema"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 func replaceOnce(s, old, with string) string { return strings.Replace(s, old, with, 1) }

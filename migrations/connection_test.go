@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // Every readiness check calls Version.

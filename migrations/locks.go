@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 )
 
 // While a schema change waits for a table lock, every later statement on the table queues behind it. A change therefore

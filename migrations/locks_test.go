@@ -14,9 +14,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func mustExec(t *testing.T, pool *pgxpool.Pool, statements ...string) {

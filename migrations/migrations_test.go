@@ -7,8 +7,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/pgtest"
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // TestPackedLinesKeepUsersObjectsWorking runs the migration once for each kind of object, in a transaction that is

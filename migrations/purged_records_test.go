@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestUpgradeRecordsHowFarEarlierReleasesHavePurged(t *testing.T) {

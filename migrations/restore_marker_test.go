@@ -3,7 +3,7 @@ package migrations_test
 import (
 	"testing"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestUpgradeMarksOnlyRowsThatWereNotRestored(t *testing.T) {

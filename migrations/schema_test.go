@@ -9,8 +9,8 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/google/go-cmp/cmp"
 )
 

@@ -13,10 +13,10 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // firstUpgrade is the first migration that the oldest release lacks.

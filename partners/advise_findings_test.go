@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestAdvicesOnFindingsNeedAChannel(t *testing.T) {

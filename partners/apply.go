@@ -10,8 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/paymentchecks"
-	"github.com/edigw/edigw/internal/platform/rollback"
+	"github.com/edigw/edigw/internal/postgres/rollback"
+	"github.com/edigw/edigw/internal/store/paymentchecks"
 )
 
 // Apply creates or updates the organisations and partners in specs. The transaction must use the READ COMMITTED

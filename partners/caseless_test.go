@@ -3,8 +3,8 @@ package partners_test
 import (
 	"testing"
 
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/checks"
 )
 
 func TestOnlyPeppolIdentifiersIgnoreCase(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // ParseCertificate parses an X.509 certificate or a PKCS #7 bundle (.p7b) in PEM, bare base64 or DER. Given a chain in

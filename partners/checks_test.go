@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/partners"
 )
 

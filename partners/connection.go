@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
 
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // Connection holds the credentials and TLS settings for a partner's AS2 or AS4 endpoint. Every field is optional.

@@ -15,9 +15,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func load(t *testing.T, s *partners.Store) *partners.Directory {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/expiry"
+	"github.com/edigw/edigw/internal/store/expiry"
 )
 
 // ExpireRevisions clears the revisions that were superseded before the sweep's cutoff. A cleared revision is no longer

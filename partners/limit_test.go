@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestTheLimitIsInheritedAndHasAGracePeriod(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
 )
 
 // newValueFaults finds the impossible ports in specs, and the certificates that are the organisation's own. It ignores

@@ -11,10 +11,10 @@ package partners
 import (
 	"time"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/guideset"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // Partner is a configured sender. It is immutable: applying a change creates a new value with the next revision.

@@ -10,7 +10,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/jsontext"
+	"github.com/edigw/edigw/internal/platform/jsontext"
 )
 
 // ErrMoved indicates that a change is based on an outdated configuration.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // loadPredecessors fills in Partner.Predecessors and Partner.FormerOrganisations from the revision history.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
 )
 
 // Traffic is a kind of outbound message.

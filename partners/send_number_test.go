@@ -3,8 +3,8 @@ package partners_test
 import (
 	"testing"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestFirstControlNumberAloneKeepsTheChannel(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
 
-	"github.com/edigw/edigw/internal/platform/sshkey"
+	"github.com/edigw/edigw/internal/protocol/sshkey"
 )
 
 // SendSpec is a partner's send section. Optional settings that are not set have their zero value.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/guideset"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // Spec is one YAML document, an organisation or a partner, with its defaults filled in. File and Line locate it in

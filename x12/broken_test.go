@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/x12"
 )
 

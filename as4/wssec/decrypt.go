@@ -13,7 +13,7 @@ import (
 	"github.com/beevik/etree"
 
 	"github.com/edigw/edigw/as4/infoset"
-	"github.com/edigw/edigw/internal/platform/gcmstream"
+	"github.com/edigw/edigw/internal/protocol/gcmstream"
 )
 
 // Content encryption algorithms (XML Encryption 1.1 §5.2).

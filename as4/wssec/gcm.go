@@ -6,7 +6,7 @@ import (
 	"errors"
 	"io"
 
-	"github.com/edigw/edigw/internal/platform/gcmstream"
+	"github.com/edigw/edigw/internal/protocol/gcmstream"
 )
 
 // The layout of encrypted octets: XML Encryption 1.1 §5.2.4.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/bench/invoic"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // acknowledgements are functional acknowledgements that edigw sends by itself

@@ -12,7 +12,7 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 )
 
 // submission is a signed and encrypted document that is submitted to the gateway for one of the receivers.
@@ -150,7 +150,7 @@ func (r *run) deliver(ctx context.Context, submitter *site.Submitter, s submissi
 // verifyMDN has OpenSSL verify a stored MDN, and returns the signed report. It passes the two parts separately, because
 // OpenSSL's MIME parser cannot read the binary signatures of OpenAS2.
 func (r *run) verifyMDN(ctx context.Context, evidence []byte) (report []byte, err error) {
-	e, err := entity.Parse(evidence)
+	e, err := mimeentity.Parse(evidence)
 	if err != nil {
 		return nil, err
 	}

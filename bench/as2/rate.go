@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/bench/limit"
 	"github.com/edigw/edigw/bench/rate"
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )

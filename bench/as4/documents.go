@@ -12,7 +12,7 @@ import (
 
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/bench/invoic"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -96,7 +96,7 @@ func verifyReceipt(evidence []byte, certificateFile string) error {
 	if err != nil {
 		return err
 	}
-	e, err := entity.Parse(evidence)
+	e, err := mimeentity.Parse(evidence)
 	if err != nil {
 		return err
 	}

@@ -19,9 +19,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/targets"
 )
 
 // cluster is a running copy of deploy/cluster.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/receiptlog"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 )
 
 // drill is one run.

@@ -24,7 +24,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // bouncy lets Bouncy Castle and us open what the other made, and prints what failed

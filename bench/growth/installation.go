@@ -19,9 +19,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/bench/site"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/server"
-	"github.com/edigw/edigw/structure"
 )
 
 // installation is a gateway in this process, with its own database.

@@ -12,7 +12,7 @@ import (
 	"github.com/go-chi/chi/v5"
 	"golang.org/x/net/html"
 
-	"github.com/edigw/edigw/internal/console"
+	"github.com/edigw/edigw/web"
 )
 
 // pageWalk uses the console as a browser does. It opens every page and the links on it that have a query, and submits
@@ -36,7 +36,7 @@ func (w *pageWalk) pathOf(method, target string) string {
 }
 
 // read measures the pages that are opened with GET.
-func (w *pageWalk) read(ctx context.Context, pages []console.Page) error {
+func (w *pageWalk) read(ctx context.Context, pages []web.Page) error {
 	w.router = chi.NewRouter()
 	for _, p := range pages {
 		w.router.Method(p.Method, p.Path, http.NotFoundHandler())
@@ -181,7 +181,7 @@ func has(n *html.Node, key string) bool {
 }
 
 // submit measures the forms. Each is loaded again first, because earlier ones have changed the data.
-func (w *pageWalk) submit(ctx context.Context, pages []console.Page) error {
+func (w *pageWalk) submit(ctx context.Context, pages []web.Page) error {
 	for _, p := range pages {
 		name := "POST " + p.Path
 		if p.Method != http.MethodPost || !w.selected(name) {

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/internal/api/apiserver"
-	"github.com/edigw/edigw/internal/console"
+	"github.com/edigw/edigw/web"
 )
 
 // walk measures every route and page. Those that only read come first, and those that delete last.
@@ -33,13 +33,13 @@ func (in *installation) walk(ctx context.Context, only *regexp.Regexp) error {
 	if err := routes(http.MethodGet); err != nil {
 		return err
 	}
-	if err := pages.read(ctx, console.Pages); err != nil {
+	if err := pages.read(ctx, web.Pages); err != nil {
 		return err
 	}
 	if err := routes(http.MethodPost, http.MethodPatch); err != nil {
 		return err
 	}
-	if err := pages.submit(ctx, console.Pages); err != nil {
+	if err := pages.submit(ctx, web.Pages); err != nil {
 		return err
 	}
 	return routes(http.MethodPut, http.MethodDelete)

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/bench/peers"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/edi/structure"
 )
 
 // What the peers say needs them, and is `make interop-edi`. Here stands what is ours.

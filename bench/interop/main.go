@@ -29,7 +29,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/bench/peers"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/edi/structure"
 )
 
 func main() {

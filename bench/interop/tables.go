@@ -4,7 +4,7 @@ import (
 	"embed"
 	"errors"
 
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/edi/structure"
 )
 
 //go:embed tables

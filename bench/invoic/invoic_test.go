@@ -8,9 +8,9 @@ import (
 	"io"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // read scans every interchange in text, maps every message and gives the numbers

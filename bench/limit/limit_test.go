@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/bench/limit"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestMeasureWritesWholeMessages(t *testing.T) {

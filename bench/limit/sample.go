@@ -9,9 +9,9 @@ import (
 
 	"github.com/edigw/edigw/bench/internal/realistic"
 	"github.com/edigw/edigw/bench/invoic"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // sampleInvoice returns the interchange with that many realistic lines that the benchmarks send to the gateway.

@@ -16,9 +16,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/bench/site"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
 )
 
 // receiverProcess is a receiver that can be killed and started again.

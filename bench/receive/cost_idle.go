@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
 )
 
 // idleStatements returns the statements a minute that each run's gateway executes without work, and lists those of the

@@ -24,7 +24,7 @@ import (
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/rate"
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 const (

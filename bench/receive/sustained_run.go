@@ -20,8 +20,8 @@ import (
 	"github.com/edigw/edigw/bench/limit"
 	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 const (

@@ -31,7 +31,7 @@ import (
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
-	"github.com/edigw/edigw/internal/scan"
+	"github.com/edigw/edigw/internal/payables/scan"
 )
 
 var (

@@ -18,22 +18,22 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/backend"
-	"github.com/edigw/edigw/internal/console"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/web"
 )
 
 // asker asks the real API, in this process, and notes what that sends to the database.
@@ -85,7 +85,7 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 	api.Record = func(context.Context, accounts.Entry) error { return nil } // exports must not change the audit searches
 	api.Gateway.Log, api.Gateway.Now = api.Log, time.Now
 	api.Gateway.Partner = func(string) *partners.Partner { return nil }
-	api.Purger, api.Habits = &purge.Purger{Pool: pool, Partners: api.Partners}, habits.Store{Pool: pool}
+	api.Purger, api.Habits = &purge.Purger{Pool: pool, Partners: api.Partners}, baselines.Store{Pool: pool}
 	api.Subscriptions, api.Sources = outbox.Subscriptions{Pool: pool}, store.Store{Pool: pool}
 	api.Expiries = func(context.Context, time.Time) ([]outbox.Expiry, error) { return nil, nil }
 	api.Submissions = &submit.Service{Store: &outbound.Store{Pool: pool}}
@@ -95,7 +95,7 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 		pool.Close()
 		return nil, err
 	}
-	return &asker{pool, console.Handler(apiserver.New(api)), token, api.Gateway}, nil
+	return &asker{pool, web.Handler(apiserver.New(api)), token, api.Gateway}, nil
 }
 
 func (a *asker) request(ctx context.Context, address string) ([]byte, error) {

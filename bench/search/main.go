@@ -14,7 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/migrations"
 )
 

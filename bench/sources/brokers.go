@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/broker"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/outbox"
 )
 
 // message is one broker message.

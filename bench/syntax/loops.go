@@ -3,10 +3,10 @@ package main
 import (
 	"fmt"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/x12"
 )
 

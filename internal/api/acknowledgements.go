@@ -3,7 +3,7 @@ package api
 import (
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // SentAcknowledgement is a functional acknowledgement that is sent separately from the response to a delivery.

@@ -3,7 +3,7 @@ package api
 import (
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Chain lists the orders that a document or outbound message belongs to, each with all of its documents.

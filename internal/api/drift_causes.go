@@ -4,9 +4,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The causes of drift that a partner setting removes.

@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // ChangeTable groups many held documents by the fields in which they differ from their originals, with the exceptions first.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // EventPage is a page of the event feed.

@@ -1,9 +1,9 @@
 package api
 
 import (
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The response headers of a dry run of a submission.

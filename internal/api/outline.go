@@ -1,8 +1,8 @@
 package api
 
 import (
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Outline is part of a payload, split into segments. Offsets are in bytes from the start of the payload.

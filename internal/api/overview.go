@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Overview summarises outstanding work, recent traffic and process health.

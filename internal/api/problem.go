@@ -1,9 +1,9 @@
 package api
 
 import (
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // ProblemBase is the prefix of every problem type. docs/reference/api.md lists the types.

@@ -6,9 +6,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/platform/approval"
-	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/internal/store/approval"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/problemevent"
 )
 
 // The kinds of queue item.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // DismissalAction is the audit action that removes an item from the queue. Its subject is the item's ID.

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/projection/archive"
-	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/internal/retention/inventory"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // LegalHoldRequest places or releases the legal hold on a message.

@@ -3,7 +3,7 @@ package api
 import (
 	"time"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // TokenItem describes an API token.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestArchiveOnTheCommandLine(t *testing.T) {

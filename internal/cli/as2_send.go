@@ -13,11 +13,11 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/targets"
 )
 
 // as2Command connects to the database directly, because it signs with the private keys.

@@ -8,15 +8,15 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/targets"
 )
 
 type as4Command struct {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/projection/baselines"
 )
 
 type partnersBaseline struct {
@@ -21,7 +21,7 @@ type partnersBaseline struct {
 
 // Run prints the partner's traffic baseline, followed by warnings and advice.
 func (c *partnersBaseline) Run(a *app) error {
-	var r habits.Report
+	var r baselines.Report
 	body, err := a.call(c.connection, http.MethodGet, "/partners/"+url.PathEscape(c.Partner)+"/habits", nil, nil, &r)
 	if err != nil {
 		return err
@@ -58,8 +58,8 @@ func (c *partnersBaseline) Run(a *app) error {
 	return nil
 }
 
-func baselineRows(r *habits.Report) [][]string {
-	repeats := func(x habits.RepeatsReport) string {
+func baselineRows(r *baselines.Report) [][]string {
+	repeats := func(x baselines.RepeatsReport) string {
 		if x.Count == 0 {
 			return "none"
 		}
@@ -115,7 +115,7 @@ func (c *gapsList) Run(a *app) error {
 		state = ""
 	}
 	return list(a, c.listing, "/gaps", c.filters("partner", c.Partner, "state", state),
-		[]string{"SINCE", "PARTNER", "BEFORE", "MISSING", "AFTER", "ENDED", "SERIES", "GAP"}, func(g habits.Gap) []string {
+		[]string{"SINCE", "PARTNER", "BEFORE", "MISSING", "AFTER", "ENDED", "SERIES", "GAP"}, func(g baselines.Gap) []string {
 			missing := strings.Join(g.Missing, " ")
 			if g.Closed != nil {
 				missing = strings.Join(g.References, " ")

@@ -6,22 +6,22 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/projection/baselines"
 )
 
 func TestPartnerHabitsShowsMeasurementsAndAdvice(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2020, 1, 2, 3, 4, 5, 0, time.UTC)
-	report, err := json.Marshal(habits.Report{
-		Transport: habits.RepeatsReport{Count: 7, Longest: 90, At: &at},
-		Reused:    habits.ReuseReport{Soon: 4, Later: 5, Shortest: 200 * 3600},
-		Series: []habits.SeriesSeen{
+	report, err := json.Marshal(baselines.Report{
+		Transport: baselines.RepeatsReport{Count: 7, Longest: 90, At: &at},
+		Reused:    baselines.ReuseReport{Soon: 4, Later: 5, Shortest: 200 * 3600},
+		Series: []baselines.SeriesSeen{
 			{Series: "INV", Counts: true, Last: "0042", Numbers: 40, Settle: 3600},
 			{Series: "RND", Numbers: 9},
 		},
-		Silence:  habits.Silence{SilentSince: new(at.AddDate(0, 1, 0))},
-		Warnings: []habits.Warning{{Setting: "on_drift", Text: "w1"}},
-		Advice:   []habits.Advice{{Setting: "retention.keys", Now: "30d", Suggest: "90d", Because: "b1"}},
+		Silence:  baselines.Silence{SilentSince: new(at.AddDate(0, 1, 0))},
+		Warnings: []baselines.Warning{{Setting: "on_drift", Text: "w1"}},
+		Advice:   []baselines.Advice{{Setting: "retention.keys", Now: "30d", Suggest: "90d", Because: "b1"}},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -13,8 +13,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/outbox"
 )
 
 // secretFlags supply the values of the stored secrets that a source or subscription refers to.

@@ -3,8 +3,8 @@ package cli
 import (
 	"fmt"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/internal/api/inspect"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
 )

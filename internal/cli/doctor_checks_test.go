@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/cli/doctor"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // failedDoctorChecks runs doctor and returns the failed checks by name.

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // documentsPrevented prints the report of prevented duplicates.

@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/api/ruling"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 type driftAssign struct {

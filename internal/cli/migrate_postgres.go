@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/cli/backup"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/server/faults"
 )

@@ -3,7 +3,7 @@ package cli
 import (
 	"fmt"
 
-	"github.com/edigw/edigw/internal/platform/rollback"
+	"github.com/edigw/edigw/internal/postgres/rollback"
 	"github.com/edigw/edigw/internal/server"
 )
 

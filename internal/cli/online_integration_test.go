@@ -10,7 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestDemo(t *testing.T) {

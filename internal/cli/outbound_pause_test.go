@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestPauseAndResumeOutboundDelivery(t *testing.T) {

@@ -14,10 +14,10 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/sheet"
 	"github.com/edigw/edigw/internal/cli/partnerfile"
-	"github.com/edigw/edigw/internal/console"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/web"
 )
 
 type partnersCommand struct {
@@ -200,7 +200,7 @@ func (c *partnersSheet) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	if host := console.LoopbackHost(s.URL); host != "" && c.Output != "json" {
+	if host := web.LoopbackHost(s.URL); host != "" && c.Output != "json" {
 		a.progress("warning: partners cannot reach the loopback address %s; start the gateway with --public-url", host)
 	}
 	if c.Output == "json" {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/store/approval"
 )
 
 var plainWord = regexp.MustCompile(`^[A-Za-z0-9_.,:/@=+-]+$`)

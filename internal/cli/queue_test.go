@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestQueueShowsTheCommandsThatDecideAnItem(t *testing.T) {

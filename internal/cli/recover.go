@@ -11,7 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/internal/restore/detection"
 )
 
 type recoveryCommand struct {
@@ -60,7 +60,7 @@ func (c *recoveryShow) Run(a *app) error {
 		}
 		query.Set("since", c.Since)
 	}
-	var r node.Report
+	var r detection.Report
 	text, err := a.call(c.connection, http.MethodGet, "/recovery", query, nil, &r)
 	if err != nil {
 		return err
@@ -76,11 +76,11 @@ func (c *recoveryShow) Run(a *app) error {
 	return err
 }
 
-func needsAttention(r *node.Report) bool {
+func needsAttention(r *detection.Report) bool {
 	return r.Missing > 0 || r.Forgotten > 0 || len(r.Holes) > 0 || r.Unreplayed > 0 || r.ArchiveError != "" || r.Uncovered != ""
 }
 
-func printRecovery(a *app, r *node.Report) error {
+func printRecovery(a *app, r *detection.Report) error {
 	var b strings.Builder
 	if r.Uncovered != "" {
 		fmt.Fprintf(&b, "%s.\n", r.Uncovered)
@@ -140,7 +140,7 @@ func printRecovery(a *app, r *node.Report) error {
 	return printForgotten(a, r)
 }
 
-func printLostDecisions(a *app, list []node.Decision) error {
+func printLostDecisions(a *app, list []detection.Decision) error {
 	if len(list) == 0 {
 		return nil
 	}
@@ -169,9 +169,9 @@ func printLostDecisions(a *app, list []node.Decision) error {
 
 // collapseDecisions replaces many decisions that differ only in time and subject by the first, so that a bulk action does
 // not bury the others.
-func collapseDecisions(list []node.Decision) (collapsed []node.Decision) {
+func collapseDecisions(list []detection.Decision) (collapsed []detection.Decision) {
 	const maxSimilar = 20
-	groupOf := func(d node.Decision) [4]string { return [4]string{d.Who, d.Action, d.Partner, d.Outcome} }
+	groupOf := func(d detection.Decision) [4]string { return [4]string{d.Who, d.Action, d.Partner, d.Outcome} }
 	sizes := map[[4]string]int{}
 	for _, d := range list {
 		sizes[groupOf(d)]++
@@ -190,7 +190,7 @@ func collapseDecisions(list []node.Decision) (collapsed []node.Decision) {
 }
 
 // printForgotten lists the outbound submissions that a restore has removed.
-func printForgotten(a *app, r *node.Report) error {
+func printForgotten(a *app, r *detection.Report) error {
 	if r.Forgotten == 0 {
 		return nil
 	}
@@ -216,7 +216,7 @@ func printForgotten(a *app, r *node.Report) error {
 }
 
 // printMissing lists the received messages that a restore has removed.
-func printMissing(a *app, r *node.Report) error {
+func printMissing(a *app, r *detection.Report) error {
 	if len(r.Partners) == 0 {
 		return nil
 	}
@@ -245,7 +245,7 @@ func printMissing(a *app, r *node.Report) error {
 	}
 	for _, p := range r.Partners {
 		condition := ""
-		if r.ArchiveError != "" || slices.ContainsFunc(r.Originals, func(u node.Unreplayed) bool { return u.Partner == p.Partner }) {
+		if r.ArchiveError != "" || slices.ContainsFunc(r.Originals, func(u detection.Unreplayed) bool { return u.Partner == p.Partner }) {
 			condition = ", only if the archive cannot return the messages (see above)"
 		}
 		if _, err := fmt.Fprintf(a.stdout, "\nTo %s%s:\n\n%s", p.Partner, condition, indented(p.Text)); err != nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/internal/restore/detection"
 )
 
 type recoveryReplay struct {
@@ -29,22 +29,22 @@ func (c *recoveryReplay) Run(a *app) error {
 
 // unreplayedAdvice has the remedy for each cause. PARTNER stands for the partner's ID.
 var unreplayedAdvice = map[string]string{
-	node.CauseUnconfirmed: "No receipt log confirms that this gateway received them. If it did, and not a copy of the database, " +
+	detection.CauseUnconfirmed: "No receipt log confirms that this gateway received them. If it did, and not a copy of the database, " +
 		"run `edigw database recovery replay PARTNER`; otherwise run `edigw database recovery close PARTNER`.",
-	node.CauseOtherLogs: "They wait for the receipt logs of the other gateways. Start those, or resume outbound delivery without them.",
-	node.CauseLostChange: "They wait until you repeat the partner's change that the restore has removed. To receive them under " +
+	detection.CauseOtherLogs: "They wait for the receipt logs of the other gateways. Start those, or resume outbound delivery without them.",
+	detection.CauseLostChange: "They wait until you repeat the partner's change that the restore has removed. To receive them under " +
 		"the current settings, run `edigw database recovery replay PARTNER`.",
-	node.CauseResumed: "Outbound delivery was resumed without a replay, so they may have been booked another way. " +
+	detection.CauseResumed: "Outbound delivery was resumed without a replay, so they may have been booked another way. " +
 		"Run `edigw database recovery replay PARTNER` or `edigw database recovery close PARTNER`.",
-	node.CauseUnknownPartner: "Add partner PARTNER again; the restore has removed it.",
-	node.CauseOtherOutcome: "The current settings would not give them their recorded outcome. Repeat the partner's changes " +
+	detection.CauseUnknownPartner: "Add partner PARTNER again; the restore has removed it.",
+	detection.CauseOtherOutcome: "The current settings would not give them their recorded outcome. Repeat the partner's changes " +
 		"since the backup, and they return by themselves.",
-	node.CauseExpired: "Their documents are past their retention period. Run `edigw database recovery close PARTNER`.",
-	node.CauseFailed:  "Receiving them failed, and is tried again.",
+	detection.CauseExpired: "Their documents are past their retention period. Run `edigw database recovery close PARTNER`.",
+	detection.CauseFailed:  "Receiving them failed, and is tried again.",
 }
 
 // archiveFindings explains why the archive has not returned messages.
-func archiveFindings(r *node.Report) string {
+func archiveFindings(r *detection.Report) string {
 	const maxListed = 20 // for each partner and cause
 	var b strings.Builder
 	if r.ArchiveError != "" {
@@ -54,7 +54,7 @@ func archiveFindings(r *node.Report) string {
 		b.WriteString("The archive has no originals from the lost period. If it should have, mount or restore it, and restart the gateway.\n")
 	}
 	var order [][2]string
-	groups := map[[2]string][]node.Unreplayed{}
+	groups := map[[2]string][]detection.Unreplayed{}
 	for _, u := range r.Originals {
 		group := [2]string{u.Partner, u.Cause}
 		if groups[group] == nil {

@@ -4,14 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/internal/restore/detection"
 )
 
 func TestRecoveryReportNamesWhyTheArchiveReturnedNothing(t *testing.T) {
-	for want, r := range map[string]*node.Report{
+	for want, r := range map[string]*detection.Report{
 		"archive is unavailable": {ArchiveError: "not mounted"},
-		"Add partner p2":         {Unreplayed: 1, Originals: []node.Unreplayed{{Partner: "p2", Cause: node.CauseUnknownPartner}}},
-		"recovery replay p2":     {Unreplayed: 1, Originals: []node.Unreplayed{{Partner: "p2", Cause: node.CauseUnconfirmed}}},
+		"Add partner p2":         {Unreplayed: 1, Originals: []detection.Unreplayed{{Partner: "p2", Cause: detection.CauseUnknownPartner}}},
+		"recovery replay p2":     {Unreplayed: 1, Originals: []detection.Unreplayed{{Partner: "p2", Cause: detection.CauseUnconfirmed}}},
 	} {
 		if got := archiveFindings(r); !strings.Contains(got, want) || !needsAttention(r) {
 			t.Errorf("got %q and attention %t, want %q", got, needsAttention(r), want)

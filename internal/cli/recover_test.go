@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestRecoverReport(t *testing.T) {
@@ -20,7 +20,7 @@ func TestRecoverReport(t *testing.T) {
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme")
 	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme") // has its line already
-	var r node.Report
+	var r detection.Report
 	t.Run("what stands is not missing", func(t *testing.T) {
 		g.must(&r, "recover", "report", "--since", "2020-01-01T00:00:00Z", "-o", "json")
 		if r.Looked != 1 || r.Missing != 0 || len(r.Returns) != 0 || r.LogBegins == nil {
@@ -119,9 +119,9 @@ func TestDoctorAndTheReportCannotTellWithoutAReceiptLog(t *testing.T) {
 
 func TestTheReportSaysThatARestoreErasesRefusals(t *testing.T) {
 	t.Parallel()
-	for _, returns := range [][]node.Return{nil, {{}}} {
+	for _, returns := range [][]detection.Return{nil, {{}}} {
 		var out strings.Builder
-		if err := printRecovery(&app{stdout: &out}, &node.Report{Returns: returns, LogOff: true}); err != nil {
+		if err := printRecovery(&app{stdout: &out}, &detection.Report{Returns: returns, LogOff: true}); err != nil {
 			t.Fatal(err)
 		}
 		if says := strings.Contains(out.String(), "refused after the restore point"); says != (returns != nil) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 type retentionCommand struct {

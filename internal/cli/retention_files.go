@@ -8,7 +8,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 // previewFiles compares the current and the proposed purge for each partner whose retention the files would change.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/projection/inventory"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/inventory"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 type retentionInventory struct {

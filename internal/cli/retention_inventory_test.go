@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // A supplier changes its bank, and nobody decides on its later invoices for twelve years.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 const stubbedPurgeID = "00000000-0000-7000-8000-000000000001"

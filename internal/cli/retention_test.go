@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/pgtest"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestRetentionOnTheCommandLine(t *testing.T) {

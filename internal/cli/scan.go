@@ -8,11 +8,11 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/format/ledgerfile"
+	"github.com/edigw/edigw/internal/payables/scan"
+	"github.com/edigw/edigw/internal/payables/scan/report"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/table"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/internal/scan"
-	"github.com/edigw/edigw/internal/scan/report"
 )
 
 // scanCommand finds duplicates in local files.

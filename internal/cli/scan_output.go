@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/cli/outfile"
+	"github.com/edigw/edigw/internal/payables/scan"
+	"github.com/edigw/edigw/internal/payables/scan/report"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/internal/scan"
-	"github.com/edigw/edigw/internal/scan/report"
 )
 
 type scanFormat func(io.Writer, *scan.Result) error

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/internal/scan"
+	"github.com/edigw/edigw/internal/payables/scan"
 	"github.com/edigw/edigw/internal/testkit"
 )
 

@@ -6,9 +6,9 @@ import (
 	"os"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // serveCommand runs the gateway until it is interrupted.

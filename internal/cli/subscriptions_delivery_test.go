@@ -13,8 +13,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/outbox"
 )
 
 // The subtests follow one event through its deliveries, so they depend on each other.

@@ -14,9 +14,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/targets"
 )
 
 // subscriptionsReceive is a test receiver for webhooks. It verifies and prints events but does not store them.

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/structure"
 )
 
 // builtInTables parses the built-in structure tables once.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/outbox"
 )
 
 // templateKinds returns the kinds that a template command accepts.

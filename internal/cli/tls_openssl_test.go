@@ -20,8 +20,8 @@ import (
 
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // openssl runs it with standard input at its end, and gives what it says.

@@ -9,12 +9,12 @@ import (
 	"os"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 type tokensCommand struct {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"io"
 
-	codes "github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/inspect"
+	codes "github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"

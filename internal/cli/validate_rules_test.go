@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // invalidXRechnung has the currency EURO, the VAT category X, wrong IBAN check digits, and no buyer reference, seller

@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Answer is a partner's 997, 999, TA1, CONTRL, 824, APERAK or Invoice Response, reduced to what it says about one

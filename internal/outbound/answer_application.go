@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // KindInvoiceResponse is the kind of a Peppol Invoice Response.

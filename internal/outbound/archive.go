@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // Finished identifies a message of which nothing more is expected, and says since when.
@@ -21,7 +21,7 @@ type Finished struct {
 
 // FinishedBetween returns up to limit of a partner's messages that still have their content, and that finished after the
 // given message and before the given time, in that order.
-func FinishedBetween(ctx context.Context, q months.Querier, partner string, after Finished, before time.Time, limit int) ([]Finished, error) {
+func FinishedBetween(ctx context.Context, q pgpartition.Querier, partner string, after Finished, before time.Time, limit int) ([]Finished, error) {
 	list, err := pgrows.All(ctx, q, pgx.RowToStructByPos[Finished], `
 		select m.* from unnest($2::text[]) as c (class), lateral (
 			select finished_at, outbound_id from outbound_message

@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // submissionKeyField holds the idempotency key in the stored header of a collected document. A reissue copies it.

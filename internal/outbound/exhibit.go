@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // TransportMessageID returns the AS2 Message-ID, without angle brackets, or the AS4 MessageId. It is empty for other

@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/expiry"
+	"github.com/edigw/edigw/internal/store/expiry"
 )
 
 // ExpireForgotten deletes the expired records of the submissions that a restore has removed.

@@ -10,10 +10,10 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Get returns a message, or ErrNotFound.
@@ -46,7 +46,7 @@ type Selection struct {
 
 // List returns the matching messages, newest first unless f.OldestFirst is set.
 func (s *Store) List(ctx context.Context, f Filter) ([]*Message, error) {
-	var q columns.Search
+	var q pgbulk.Search
 	q.Is(`m.partner_id`, f.Partner)
 	q.Is(`m.status`, string(f.Status))
 	if f.Key != "" {
@@ -79,7 +79,7 @@ func (s *Store) List(ctx context.Context, f Filter) ([]*Message, error) {
 		order = ` order by m.outbound_id`
 	}
 	sql := `select ` + messageColumns + ` from outbound_message m` + q.Where() + q.Bind(order+` limit ?`, f.Limit)
-	list, err := columns.Page(ctx, s.Pool, sql, q.Args, scanMessage)
+	list, err := pgbulk.Page(ctx, s.Pool, sql, q.Args, scanMessage)
 	if err != nil {
 		return nil, fmt.Errorf("list outbound messages: %w", err)
 	}
@@ -88,7 +88,7 @@ func (s *Store) List(ctx context.Context, f Filter) ([]*Message, error) {
 
 // matching returns a query for the IDs of the messages that are in one of f.AnyOf. For a whole partner, it returns
 // those of the requested page.
-func (f Filter) matching(q *columns.Search) string {
+func (f Filter) matching(q *pgbulk.Search) string {
 	var branches []string
 	for _, m := range f.AnyOf {
 		if len(m.Also) > 0 {

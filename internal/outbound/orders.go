@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // HaveOrders returns those of the partners for which an order has been submitted.

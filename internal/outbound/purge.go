@@ -10,18 +10,18 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/platform/expiry"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/internal/platform/undelivered"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/expiry"
+	"github.com/edigw/edigw/internal/store/undelivered"
 	"github.com/edigw/edigw/partners"
 )
 
 // Purge deletes one kind of a partner's expired data; see PurgeContent.
-type Purge func(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error)
+type Purge func(ctx context.Context, q pgpartition.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (pgpartition.Has, error)
 
 // Partners returns the partners that have outbound messages. It reads one index entry for each.
-func Partners(ctx context.Context, q months.Querier) ([]string, error) {
+func Partners(ctx context.Context, q pgpartition.Querier) ([]string, error) {
 	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
 		with recursive p (id) as (
 			select min(partner_id) from outbound_message
@@ -35,7 +35,7 @@ func Partners(ctx context.Context, q months.Querier) ([]string, error) {
 }
 
 // PartnersWithExpired returns, in order, the partners that have content, messages or forgotten submissions beyond their periods.
-func PartnersWithExpired(ctx context.Context, q months.Querier, all *partners.Retentions) ([]string, error) {
+func PartnersWithExpired(ctx context.Context, q pgpartition.Querier, all *partners.Retentions) ([]string, error) {
 	content, forgotten := expiry.Cutoffs{}, expiry.Cutoffs{}
 	messages := map[string]expiry.Cutoffs{} // by class
 	for id, p := range all.Partners {
@@ -87,13 +87,13 @@ func messageCutoffs(r partners.Retention, now time.Time) (classes []string, cuto
 
 // PurgeContent deletes the content and evidence of up to limit of a partner's messages that finished more than the
 // payload retention period ago. Unless remove is set, it only counts them.
-func PurgeContent(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error) {
+func PurgeContent(ctx context.Context, q pgpartition.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (pgpartition.Has, error) {
 	return purgeContent(ctx, q, remove, `limit $3`, partner, now.Add(-r.Payloads), limit)
 }
 
 // PurgeContentOf deletes the content and evidence of those of the messages that have not been reopened since they were
 // listed.
-func PurgeContentOf(ctx context.Context, q months.Querier, partner string, list []Finished) (months.Has, error) {
+func PurgeContentOf(ctx context.Context, q pgpartition.Querier, partner string, list []Finished) (pgpartition.Has, error) {
 	ids := make([]uuid.UUID, len(list))
 	for i, f := range list {
 		ids[i] = f.ID
@@ -101,7 +101,7 @@ func PurgeContentOf(ctx context.Context, q months.Querier, partner string, list 
 	return purgeContent(ctx, q, true, `and outbound_id = any($3)`, partner, list[len(list)-1].At.Add(time.Microsecond), ids)
 }
 
-func purgeContent(ctx context.Context, q months.Querier, remove bool, selection string, args ...any) (months.Has, error) {
+func purgeContent(ctx context.Context, q pgpartition.Querier, remove bool, selection string, args ...any) (pgpartition.Has, error) {
 	expired := `
 		select outbound_id, content_id, (description->'size')::int8 as size from outbound_message
 		where partner_id = $1 and (content_id is null) = false and finished_at < $2 ` + selection
@@ -126,7 +126,7 @@ const orphanExhibits = `outbound_exhibit x where not exists (
 	select from outbound_message m where m.partner_id = x.partner_id and m.outbound_id = x.outbound_id and m.content_id is not null)`
 
 // PartnersWithOrphanExhibits returns the partners for which PurgeOrphanExhibits has work.
-func PartnersWithOrphanExhibits(ctx context.Context, q months.Querier) ([]string, error) {
+func PartnersWithOrphanExhibits(ctx context.Context, q pgpartition.Querier) ([]string, error) {
 	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `select distinct partner_id from `+orphanExhibits)
 	if err != nil {
 		return nil, fmt.Errorf("find the exhibits of purged messages: %w", err)
@@ -147,7 +147,7 @@ func PurgeOrphanExhibits(ctx context.Context, tx pgx.Tx, partner string, limit i
 }
 
 // Forget deletes other packages' data about messages, in the transaction that purges them.
-type Forget func(ctx context.Context, tx months.Querier, partner string, messages []uuid.UUID) error
+type Forget func(ctx context.Context, tx pgpartition.Querier, partner string, messages []uuid.UUID) error
 
 // PurgeMessages returns the Purge for the records of messages.
 func PurgeMessages(forget Forget) Purge { return forget.purgeMessages }
@@ -155,7 +155,7 @@ func PurgeMessages(forget Forget) Purge { return forget.purgeMessages }
 // purgeMessages deletes up to limit of a partner's messages whose documents' retention period and deduplication window
 // have both ended. It deletes only messages whose content has been purged and whose events have been delivered. Unless
 // remove is set, it only counts the messages that a run would delete.
-func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (months.Has, error) {
+func (forget Forget) purgeMessages(ctx context.Context, q pgpartition.Querier, partner string, r partners.Retention, now time.Time, limit int, remove bool) (pgpartition.Has, error) {
 	classes, cutoffs, forgotten := messageCutoffs(r, now)
 	expired := `
 		select m.outbound_id, pg_column_size(m.description) + pg_column_size(m.progress) as size, array(
@@ -171,10 +171,10 @@ func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partne
 		with expired as (delete from outbound_forgotten where partner_id = $1 and submitted_at < $2 returning outbound_id)
 		delete from outbound_forgotten_number where partner_id = $1 and outbound_id in (select outbound_id from expired)`,
 		partner, forgotten); err != nil {
-		return months.Has{}, fmt.Errorf("purge forgotten submissions: %w", err)
+		return pgpartition.Has{}, fmt.Errorf("purge forgotten submissions: %w", err)
 	}
 	const ofExpired = ` where partner_id = $1 and outbound_id = any(array(select outbound_id from expired))`
-	var h months.Has
+	var h pgpartition.Has
 	var ids []uuid.UUID
 	err := q.QueryRow(ctx, `
 		with expired as (`+expired+` where (m.content_id is null) = true limit $4 for update of m skip locked),
@@ -195,7 +195,7 @@ func (forget Forget) purgeMessages(ctx context.Context, q months.Querier, partne
 	return h, forget(ctx, q, partner, ids)
 }
 
-func count(ctx context.Context, q months.Querier, with string, args ...any) (h months.Has, err error) {
+func count(ctx context.Context, q pgpartition.Querier, with string, args ...any) (h pgpartition.Has, err error) {
 	if err := q.QueryRow(ctx, with+` select count(*), coalesce(sum(size), 0) from expired`, args...).Scan(&h.Rows, &h.Bytes); err != nil {
 		return h, fmt.Errorf("purge outbound messages: %w", err)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 func (s *Store) queues() outbox.Queues { return outbox.Queues{Pool: s.Pool, Target: TargetName} }

@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/receiptlog"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 )
 
 const restoredText = "The database was restored, and the message may have been sent since the backup."

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/search"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // searchedText is the searchable text in the expression of the index outbound_document_terms.
@@ -26,7 +26,7 @@ func (s *Store) Find(ctx context.Context, partners []string, t search.Term, befo
 		return nil, gap, nil
 	}
 	const documents = `select partner_id, outbound_id, ` + searchedText + ` as searched from outbound_document`
-	q := columns.Search{Args: []any{partners, cmp.Or(before, uuid.Max), search.MaxCandidates, latestSearched}}
+	q := pgbulk.Search{Args: []any{partners, cmp.Or(before, uuid.Max), search.MaxCandidates, latestSearched}}
 	sql := `
 		with candidates as materialized (` + t.Candidates(&q, documents, searchedText, partners) + `),
 		gap as materialized (select count(*) >= $3::int as crowded from candidates),
@@ -39,7 +39,7 @@ func (s *Store) Find(ctx context.Context, partners []string, t search.Term, befo
 			select distinct outbound_id from (table candidates union all table latest) as x
 			where outbound_id < $2 and array_position($1::text[], partner_id) is not null and ` + t.Condition(&q, `searched`) + `)
 		from gap`
-	if _, err := columns.PageWithBitmaps(ctx, s.Pool, sql, q.Args, func(row pgx.CollectableRow) (any, error) {
+	if _, err := pgbulk.PageWithBitmaps(ctx, s.Pool, sql, q.Args, func(row pgx.CollectableRow) (any, error) {
 		return nil, row.Scan(&gap.Crowded, &ids)
 	}); err != nil {
 		return nil, gap, fmt.Errorf("find outbound messages by part of a number or by amount: %w", err)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -14,7 +14,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/payables/books"
 	"github.com/edigw/edigw/internal/payables/erp"
@@ -22,11 +21,12 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/respond"
-	"github.com/edigw/edigw/internal/platform/expiry"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/conversion"
 	"github.com/edigw/edigw/internal/projection/lost"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/expiry"
 )
 
 // Layer holds the stores of one gateway process.
@@ -97,11 +97,11 @@ func Timers() []string {
 type PurgeSteps struct {
 	// OpenWork returns the reason to keep each of the expired documents that must stay. With lock, the others cannot gain
 	// such a reason until the transaction ends.
-	OpenWork func(ctx context.Context, q months.Querier, refs documents.Refs, lock bool) (map[uuid.UUID]string, error)
+	OpenWork func(ctx context.Context, q pgpartition.Querier, refs documents.Refs, lock bool) (map[uuid.UUID]string, error)
 	// Forget precedes the deletion of documents, in the same transaction.
 	Forget func(ctx context.Context, tx pgx.Tx, expired []documents.Due) error
 	// ForgetSent does the same for a partner's outbound messages.
-	ForgetSent func(ctx context.Context, tx months.Querier, partner string, messages []uuid.UUID) error
+	ForgetSent func(ctx context.Context, tx pgpartition.Querier, partner string, messages []uuid.UUID) error
 	// ExpireIndex deletes the entries in the invoice index that precede their partner's time. The zero time precedes everything.
 	ExpireIndex func(ctx context.Context, pool *pgxpool.Pool, before map[string]time.Time) error
 	// Records delete the layer's lasting records, in this order.

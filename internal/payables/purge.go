@@ -10,17 +10,17 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/respond"
-	"github.com/edigw/edigw/internal/platform/paymentchecks"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/paymentchecks"
 )
 
 // openWork returns the reason to keep each document that awaits a payment decision, a hand-over or a response.
-func openWork(ctx context.Context, q months.Querier, refs documents.Refs, lock bool) (map[uuid.UUID]string, error) {
+func openWork(ctx context.Context, q pgpartition.Querier, refs documents.Refs, lock bool) (map[uuid.UUID]string, error) {
 	owners, _ := refs.Arrays()
 	off, err := paymentchecks.OffAmong(ctx, q, owners...)
 	if err != nil {
@@ -119,7 +119,7 @@ func notePurged(gone []documents.Stored) *pgx.Batch {
 }
 
 // forgetSent is forgetDocuments for a partner's outbound messages.
-func forgetSent(ctx context.Context, tx months.Querier, partner string, messages []uuid.UUID) error {
+func forgetSent(ctx context.Context, tx pgpartition.Querier, partner string, messages []uuid.UUID) error {
 	if _, err := tx.Exec(ctx, paymentchecks.NotePurged(`$1`, `'order'`, `(
 		select to_char(max(m.created_at) at time zone 'UTC', 'YYYY-MM-DD') from outbound_message m
 		where m.partner_id = $1 and m.outbound_id = any ($2) and m.class in ('order', ''))`), partner, messages); err != nil {

@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Cursors names a table that holds one position in the event feed for each partner. Its columns are partner_id, xid,
@@ -51,13 +51,13 @@ func (c Cursors) QueueMove(b *pgx.Batch, places map[string]outbox.Place) {
 	if len(places) == 0 {
 		return
 	}
-	var partner, xid, event columns.Column
+	var partner, xid, event pgbulk.Column
 	for id, p := range places {
 		partner.Text(id)
 		xid.Text(strconv.FormatUint(p.XID, 10))
 		event.Bytes(p.ID[:]) // UUID would store the zero ID as null
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		insert into `+string(c)+` (partner_id, xid, event_id, written_xid, marker_id)
 		select unnest($1::text[]), unnest($2::text[])::xid8, unnest($3::uuid[]), pg_current_xact_id()::xid,
 			(select restore_marker_id())

@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestCursorSurvivesATableRewriteButNotARestore(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // The limits of one step, and so of one transaction.

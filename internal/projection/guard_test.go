@@ -13,8 +13,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestOnlyTheFaultOfADocumentSetsItAside(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/wakeup"
+	"github.com/edigw/edigw/internal/postgres/wakeup"
 )
 
 // Projection describes one job.

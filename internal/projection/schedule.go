@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/platform/periodic"
-	"github.com/edigw/edigw/internal/platform/wakeup"
+	"github.com/edigw/edigw/internal/postgres/wakeup"
 )
 
 // Feature is an optional part of the gateway. Its projections share one check of whether they are needed.

@@ -10,20 +10,20 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/habits"
-	"github.com/edigw/edigw/httpin"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/inspect"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/retention/inventory"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/transport/httpin"
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
 )
@@ -54,7 +54,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *backend.Services {
 		// Stores.
 		Accounts: admin.accounts, Partners: admin.partners, Documents: documents.Store{Pool: pool, Recent: s.gateway.NewDocuments},
 		Directory: admin.directory, Inbox: dedup.Inbox{Pool: pool}, Alerts: dedup.Alerts{Pool: pool}, Jobs: dedup.Jobs{Pool: pool},
-		Journal: journal.Reader{Pool: pool}, Archive: s.archive, Habits: habits.Store{Pool: pool},
+		Journal: journal.Reader{Pool: pool}, Archive: s.archive, Habits: baselines.Store{Pool: pool},
 		Effects: outbox.Effects{Pool: pool}, Feed: outbox.Feed{Pool: pool}, Outgoing: outbox.Outgoing{Pool: pool},
 		Acknowledgements: outbox.Acknowledgements{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool},
 		Sources: store.Store{Pool: pool}, Matching: matching.Store{Pool: pool}, Suppliers: suppliers.Store{Pool: pool},
@@ -69,7 +69,7 @@ func (s *Server) newAPI(overAS2 *as2.Handler) *backend.Services {
 		Purger: s.purger.Purger, Purge: s.requestPurge,
 		ReceiptLog: inventory.ReceiptLog{Dir: s.config.receiptLogDir(), Days: s.config.ReceiptLogDays},
 		DismissGap: func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change {
-			return habits.Dismiss(p, id, person, reason, s.clock.Now(), s.clock.NewID())
+			return baselines.Dismiss(p, id, person, reason, s.clock.Now(), s.clock.NewID())
 		},
 
 		// Processing and analysis.

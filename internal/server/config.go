@@ -3,9 +3,9 @@ package server
 import (
 	"log/slog"
 
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/platform/tracing"
-	"github.com/edigw/edigw/structure"
 )
 
 // MasterKeyConfig holds the keys that encrypt private keys at rest.

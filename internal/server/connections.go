@@ -16,15 +16,15 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/doc/docread"
 	"github.com/edigw/edigw/internal/outbound/originals"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/platform/groupfile"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/targets"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // original returns the file that a subscription to originals delivers for an event. A connection test gets an empty one.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api/backend"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // serveSMTP handles one SMTP session, in which it rejects recipients named "unknown", and returns the message.

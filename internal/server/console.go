@@ -9,7 +9,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/proxy"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 )
 
 // parseConsoleURL validates --console-url. The console must be at the root of its host.

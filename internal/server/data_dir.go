@@ -14,10 +14,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/platform/backupstate"
 	"github.com/edigw/edigw/internal/platform/owner"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/internal/restore/backupstate"
+	"github.com/edigw/edigw/internal/restore/detection"
 )
 
 // DatabaseUse records how the last gateway of a data directory reached its database, so that commands, which lack the
@@ -117,7 +117,7 @@ func (c *Config) CheckDataDir() error {
 
 // IsGatewaysDatabase reports whether db is the database of the gateway that is running in dataDir.
 func (db *Database) IsGatewaysDatabase(ctx context.Context, dataDir string) (bool, error) {
-	return node.HasLatestCheckpoint(ctx, db.Pool, marksDir(dataDir))
+	return detection.HasLatestCheckpoint(ctx, db.Pool, marksDir(dataDir))
 }
 
 // RunningGateway returns the addresses of the gateway of a data directory, and whether it responds.

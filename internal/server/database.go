@@ -15,16 +15,16 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/backend"
-	"github.com/edigw/edigw/internal/platform/pgconnect"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/pgconnect"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/restore/detection"
 	"github.com/edigw/edigw/internal/server/partitions"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/months"
-	"github.com/edigw/edigw/node"
 )
 
 // DatabaseConfig selects the database.
@@ -51,12 +51,12 @@ const poolCloseTimeout = 2 * time.Second
 // Database is a connection pool for an embedded or external PostgreSQL server.
 type Database struct {
 	Pool     *pgxpool.Pool
-	Pooled   bool                      // a connection pooler is in between
-	Encoding string                    // "UTF8", unless an earlier release filled the database in another encoding
-	notices  *gateway.Notices          // of the pool's connections
-	mark     atomic.Pointer[node.Mark] // restore marker; nil unless a Server is running
-	Embedded *embeddedpg.Server        // nil unless this process started the server
-	Joined   error                     // names the process that runs the embedded server, if it is another one
+	Pooled   bool                           // a connection pooler is in between
+	Encoding string                         // "UTF8", unless an earlier release filled the database in another encoding
+	notices  *gateway.Notices               // of the pool's connections
+	mark     atomic.Pointer[detection.Mark] // restore marker; nil unless a Server is running
+	Embedded *embeddedpg.Server             // nil unless this process started the server
+	Joined   error                          // names the process that runs the embedded server, if it is another one
 
 	// SubscribersReady lets Migrate change tables that are published for logical replication.
 	SubscribersReady bool
@@ -221,7 +221,7 @@ func (db *Database) Migrate(ctx context.Context, log *slog.Logger) error {
 		return err
 	}
 	err = partitions.Ensure(ctx, db.Pool)
-	if months.Busy(err) { // rows of a month without a partition go to the default partition
+	if pgpartition.Busy(err) { // rows of a month without a partition go to the default partition
 		log.Warn("a long transaction prevents the creation of a partition; a running gateway tries again later", "error", err)
 		return nil
 	}

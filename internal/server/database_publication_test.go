@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestMigrateWaitsForReplicationSubscribers(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestAConnectionThatTheServerEndedIsNotUsed(t *testing.T) {

@@ -3,8 +3,8 @@ package server
 import (
 	"testing"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/targets"
 )
 
 // The console offers to keep the supplier register only for a kind that declares that it would replace it.

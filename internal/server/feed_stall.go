@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/edigw/edigw/internal/platform/periodic"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 const stallCheckInterval = 15 * time.Second

@@ -7,7 +7,7 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/httpin"
+	"github.com/edigw/edigw/internal/transport/httpin"
 )
 
 // receiveFunc processes one delivery. It has the signature of [gateway.Gateway.Receive].

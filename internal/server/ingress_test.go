@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/proxy"
+	"github.com/edigw/edigw/internal/protocol/proxy"
 )
 
 // Limits on a connection before a handler runs. There is no overall timeout, because large bodies take time; handlers

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/partners/keys"
 )
 

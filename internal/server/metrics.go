@@ -3,9 +3,9 @@ package server
 import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api/backend"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // registerCollectors registers the metrics that are computed on each scrape.
@@ -22,7 +22,7 @@ func (s *Server) registerCollectors(checks []backend.Check) {
 		quarantineCollector{all, s.gateway.QuarantineFull},
 		certificateCollector{all, s.clock.Now},
 		keyCollector{s.Admin.ring.Store.List, all, s.clock.Now, s.collectFailed("keys")},
-		trafficCollector{habits.Store{Pool: pool}, all, s.collectFailed("traffic")},
+		trafficCollector{baselines.Store{Pool: pool}, all, s.collectFailed("traffic")},
 		workCollector{pool, s.collectFailed("queues")},
 		subscriptionCollector{outbox.Subscriptions{Pool: pool}, s.collectFailed("subscriptions")},
 		stallCollector{outbox.Feed{Pool: pool}, s.clock.Now, s.collectFailed("feed")},

@@ -5,13 +5,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/projection/baselines"
 	"github.com/edigw/edigw/partners"
 )
 
 // trafficCollector exports silent partners and control reference gaps.
 type trafficCollector struct {
-	store    habits.Store
+	store    baselines.Store
 	partners func() []*partners.Partner
 	fail     func(error)
 }
@@ -42,7 +42,7 @@ func (c trafficCollector) Collect(to chan<- prometheus.Metric) {
 		c.fail(err)
 		return
 	}
-	of := map[string]habits.Standing{}
+	of := map[string]baselines.Standing{}
 	for _, s := range standings {
 		of[s.Partner] = s
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestHabitMetrics(t *testing.T) {
@@ -28,7 +28,7 @@ func TestHabitMetrics(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c := trafficCollector{habits.Store{Pool: pool}, func() []*partners.Partner {
+	c := trafficCollector{baselines.Store{Pool: pool}, func() []*partners.Partner {
 		return []*partners.Partner{{ID: "acme"}, {ID: "bolt"}, {ID: "cord"}}
 	}, func(err error) { t.Error(err) }}
 	registry := prometheus.NewPedanticRegistry()

@@ -10,9 +10,9 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/payment"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // workCollector exports the queues that all processes share.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/as4"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/targets"
 )
 
 const (

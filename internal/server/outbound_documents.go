@@ -5,8 +5,8 @@ import (
 
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // documentWorkers is the number of messages that one process sends at the same time. It exceeds the highest

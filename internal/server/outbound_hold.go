@@ -13,8 +13,8 @@ import (
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/periodic"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // OutboundConfig controls outbound delivery at startup.

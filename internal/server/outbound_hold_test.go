@@ -3,7 +3,7 @@ package server
 import (
 	"testing"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestHoldSkipsControlNumbersOnce(t *testing.T) {

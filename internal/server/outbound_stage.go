@@ -18,10 +18,10 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source/sftp"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/targets"
 )
 
 const channelTestTimeout = 20 * time.Second

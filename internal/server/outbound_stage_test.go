@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -13,13 +13,13 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/platform/periodic"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/server/partitions"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/months"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -63,7 +63,7 @@ func (f *partitionPlanner) run(ctx context.Context) {
 }
 
 // partitionedPeriods lists the monthly tables with the periods that can apply to their rows.
-var partitionedPeriods = map[months.Table]func(partners.Retention) []time.Duration{
+var partitionedPeriods = map[pgpartition.Table]func(partners.Retention) []time.Duration{
 	journal.PayloadTable:         func(r partners.Retention) []time.Duration { return []time.Duration{r.Payloads, r.Quarantine} },
 	journal.EvidenceTable:        func(r partners.Retention) []time.Duration { return []time.Duration{r.Payloads, r.Quarantine} },
 	journal.AcknowledgementTable: func(r partners.Retention) []time.Duration { return []time.Duration{r.Acknowledgements} },
@@ -87,7 +87,7 @@ func (f *partitionPlanner) create(ctx context.Context, list []*partners.Partner,
 }
 
 // neededMonths omits the months that every installation has.
-func (f *partitionPlanner) neededMonths(ctx context.Context, table months.Table, list []*partners.Partner, stored bool) ([]time.Time, error) {
+func (f *partitionPlanner) neededMonths(ctx context.Context, table pgpartition.Table, list []*partners.Partner, stored bool) ([]time.Time, error) {
 	now := f.now()
 	beyond := journal.Month(now, 0).AddDate(0, journal.Ahead, 0)
 	long := map[time.Duration][]*partners.Partner{} // the partners with each period that reaches beyond those months
@@ -116,7 +116,7 @@ func (f *partitionPlanner) neededMonths(ctx context.Context, table months.Table,
 
 // missingMonths returns the months, starting at from, that have no partition although rows of the partners expire in them under
 // the period keep. It reads one row for each such month, and one for each run of months without rows.
-func (f *partitionPlanner) missingMonths(ctx context.Context, table months.Table, list []*partners.Partner, keep time.Duration, from time.Time,
+func (f *partitionPlanner) missingMonths(ctx context.Context, table pgpartition.Table, list []*partners.Partner, keep time.Duration, from time.Time,
 ) (missing []time.Time, err error) {
 	var ids []string
 	for _, p := range list {

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"time"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/projection/baselines"
 	"github.com/edigw/edigw/internal/projection/indexes"
 	"github.com/edigw/edigw/internal/projection/reporting"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // passTimeout limits a pass whose work cannot be divided by document, partner or destination.
@@ -97,7 +97,7 @@ func (s *Server) newAggregator() *reporting.Aggregator {
 }
 
 func (s *Server) baselinePass() func(context.Context) (bool, error) {
-	w := &habits.Watcher{Pool: s.database.Pool, Partners: s.Admin.directory.Partners, Now: s.clock.Now,
+	w := &baselines.Watcher{Pool: s.database.Pool, Partners: s.Admin.directory.Partners, Now: s.clock.Now,
 		NewID: s.clock.NewID, Log: s.log}
 	return func(ctx context.Context) (bool, error) { return false, w.Pass(ctx) }
 }

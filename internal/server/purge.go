@@ -9,13 +9,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/internal/server/recovery"
+	"github.com/edigw/edigw/internal/restore/recovery"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/expiry"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/purge"
 )
 
 // PurgeConfig schedules automatic purges.

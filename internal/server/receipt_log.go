@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/receiptlog"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 )
 
 // ReceiptLogConfig limits the receipt log, which records acknowledged messages outside the database.
@@ -77,8 +77,8 @@ func receiptEntry(g *gateway.Gateway, r *gateway.Receipt, database uuid.UUID) *r
 }
 
 // recovery finds acknowledged messages that are missing from the database.
-func (s *Server) recovery() node.Recovery {
-	return node.Recovery{
+func (s *Server) recovery() detection.Recovery {
+	return detection.Recovery{
 		Pool: s.database.Pool, Now: s.clock.Now, Node: s.database.node, Dir: s.config.receiptLogDir(), Own: s.receipts,
 	}
 }

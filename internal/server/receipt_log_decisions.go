@@ -10,12 +10,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/projection/lost"
-	"github.com/edigw/edigw/internal/server/recovery"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/restore/recovery"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // newKeeper connects the audit log, the payment statuses and the archive to the recovery after a restore.

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/receiptlog"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 )
 
 // submissionLog implements outbound.ReceiptLog.
@@ -44,7 +44,7 @@ func (l *submissionLog) ReadLost(ctx context.Context, each func(*receiptlog.Subm
 }
 
 // reportRecovery returns the recovery report, including the submissions that only this gateway's log shows.
-func (s *Server) reportRecovery(ctx context.Context, since *time.Time) (*node.Report, error) {
+func (s *Server) reportRecovery(ctx context.Context, since *time.Time) (*detection.Report, error) {
 	if err := s.submissions.Store.Recall(ctx); err != nil {
 		return nil, err
 	}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 var administrator = accounts.Identity{Person: "test", Role: accounts.Admin}

@@ -12,13 +12,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // exchange is a request with its response.
@@ -92,7 +92,7 @@ func (s *site) expectMissing(want ...string) {
 }
 
 func (s *site) missing() (list []string) {
-	var report node.Report
+	var report detection.Report
 	s.check(json.Unmarshal(s.call("GET", "/recovery", "", ""), &report))
 	for _, p := range report.Partners {
 		list = append(list, fmt.Sprint(p.Partner, " ", p.Missing))

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/internal/store/receiptlog"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/receiptlog"
 )
 
 func TestRestoreQueuesTheNewEventIDsOfAnEarlierReleasesDocuments(t *testing.T) {

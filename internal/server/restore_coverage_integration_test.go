@@ -9,16 +9,16 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/api/queue"
-	"github.com/edigw/edigw/internal/server/recovery"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/restore/recovery"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // physicalBackup is like backup, but the copy has the identity of the original, as a base backup does.
@@ -36,7 +36,7 @@ func (s *site) uncovered(url string) string {
 	s.t.Helper()
 	pool := pgtest.Pool(s.t, url)
 	defer pool.Close()
-	keeper := &recovery.Keeper{Recovery: node.Recovery{Pool: pool, Now: time.Now, Node: func() uuid.UUID { return uuid.Nil }}}
+	keeper := &recovery.Keeper{Recovery: detection.Recovery{Pool: pool, Now: time.Now, Node: func() uuid.UUID { return uuid.Nil }}}
 	coverage, err := keeper.Coverage(s.t.Context())
 	s.check(err)
 	return coverage.Uncovered
@@ -87,7 +87,7 @@ func (s *site) restoreItems(delay time.Duration) []queue.Item {
 	s.t.Helper()
 	pool := pgtest.Pool(s.t, s.url)
 	defer pool.Close()
-	keeper := &recovery.Keeper{Recovery: node.Recovery{Pool: pool, Now: func() time.Time { return time.Now().Add(delay) }}}
+	keeper := &recovery.Keeper{Recovery: detection.Recovery{Pool: pool, Now: func() time.Time { return time.Now().Add(delay) }}}
 	items, err := queue.New(&backend.Services{
 		Accounts: &accounts.Store{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool}, Restores: keeper,
 	}).Items(s.t.Context(), queue.Scope{Kinds: queue.RestoreKinds})

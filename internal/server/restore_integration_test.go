@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/receiptlog"
 )
 
 var (
@@ -22,7 +22,7 @@ var (
 
 func (s *site) hasLogged(gateway int, action string) (found bool) {
 	s.check(receiptlog.ReadRecords(s.configs[gateway].receiptLogDir(), "decision", time.Time{}, time.Now().Add(time.Hour),
-		func(d *node.Decision) error {
+		func(d *detection.Decision) error {
 			found = found || d.Action == action
 			return nil
 		}))

@@ -4,7 +4,7 @@ import (
 	"context"
 	"path/filepath"
 
-	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/internal/restore/detection"
 )
 
 // marksDir returns the directory of the restore markers. It is outside the database, so that restoring a backup does
@@ -15,8 +15,8 @@ func marksDir(dataDir string) string { return filepath.Join(dataDir, "marks") }
 // on, every new connection repeats the check, and the response cache is disabled while the database is unreachable.
 func (s *Server) openMarker(ctx context.Context) error {
 	c, g := &s.config, s.gateway
-	s.keeper.LogHeartbeat(node.LastUnlogged(marksDir(c.DataDir)))
-	mark, err := node.Open(ctx, node.Options{
+	s.keeper.LogHeartbeat(detection.LastUnlogged(marksDir(c.DataDir)))
+	mark, err := detection.Open(ctx, detection.Options{
 		Dir: marksDir(c.DataDir), Alone: s.database.Embedded != nil, Conn: s.database.Pool.Config().ConnConfig,
 		BeforeConnect: s.database.Pool.Config().BeforeConnect,
 		Receipts:      c.receiptLogDir(), Lost: s.keeper.AnyLost, Log: s.log,

@@ -15,10 +15,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/targets"
 )
 
 // expectAcknowledgements waits until no acknowledgement is pending, and then counts the files of each type.

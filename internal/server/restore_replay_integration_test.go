@@ -14,14 +14,14 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/pgtest"
 )
 
 const documentNumbers = `select string_agg(number, ' ' order by number) from document`
 
-func (s *site) report() (report node.Report) {
+func (s *site) report() (report detection.Report) {
 	s.t.Helper()
 	s.check(json.Unmarshal(s.call("GET", "/recovery", "", ""), &report))
 	return report
@@ -156,7 +156,7 @@ func TestRestoreLetsNoCancellationOvertakeAnInvoiceInAnotherGatewaysLog(t *testi
 	both := s.configs
 	s.configs = both[:1]
 	s.start(backup)
-	if left := s.report().Originals; len(left) != 2 || left[0].Cause != node.CauseOtherLogs || left[1].Cause != node.CauseOtherLogs {
+	if left := s.report().Originals; len(left) != 2 || left[0].Cause != detection.CauseOtherLogs || left[1].Cause != detection.CauseOtherLogs {
 		t.Errorf("the invoice and its cancellation do not both wait for the other log: %+v", left)
 	}
 

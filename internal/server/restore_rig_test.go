@@ -17,13 +17,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/node"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 const (
@@ -273,7 +273,7 @@ func (s *site) expectEverReleased(want string) {
 
 func (s *site) expectDecisions(want ...string) {
 	s.t.Helper()
-	var report node.Report
+	var report detection.Report
 	s.check(json.Unmarshal(s.call("GET", "/recovery", "", ""), &report))
 	var got []string
 	for _, d := range report.Decisions {

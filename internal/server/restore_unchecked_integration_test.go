@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/node"
+	"github.com/edigw/edigw/internal/restore/detection"
 )
 
 func (s *site) uncertainVersions() []api.QueueItem {
@@ -199,7 +199,7 @@ func TestRestoreHasOneRequestInTheQueueAndTheReport(t *testing.T) {
 	backup := s.backup()
 	s.send(invoiceA)
 	s.restore(backup)
-	var report node.Report
+	var report detection.Report
 	s.check(json.Unmarshal(s.call("GET", "/recovery", "", ""), &report))
 	if got, want := s.expectFailures("lost_messages acme")[0].Request, report.Partners[0].Text; got != want {
 		t.Errorf("the queue has:\n%s\nthe report has:\n%s", got, want)

@@ -18,10 +18,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/as4"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/internal/platform/header"
+	"github.com/edigw/edigw/internal/protocol/header"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 

@@ -20,35 +20,35 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/sso"
-	"github.com/edigw/edigw/internal/console"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/periodic"
-	"github.com/edigw/edigw/internal/platform/rollback"
 	"github.com/edigw/edigw/internal/platform/tracing"
-	"github.com/edigw/edigw/internal/platform/wakeup"
+	"github.com/edigw/edigw/internal/postgres/rollback"
+	"github.com/edigw/edigw/internal/postgres/wakeup"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/archive"
+	"github.com/edigw/edigw/internal/protocol/proxy"
+	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/server/faults"
-	"github.com/edigw/edigw/internal/server/recovery"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/proxy"
-	"github.com/edigw/edigw/receiptlog"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/web"
 )
 
 const (
@@ -206,7 +206,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	api.ReceiveMail = sources.Host.ReceiveMail
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()
-	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), s.keeper.Handler(console.Handler(routes))); err != nil {
+	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), s.keeper.Handler(web.Handler(routes))); err != nil {
 		return err
 	}
 	restores := s.database.mark.Load().Restores()

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/internal/api/sso"
-	"github.com/edigw/edigw/internal/console"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/web"
 )
 
 // OIDCConfig configures single sign-on to the console.
@@ -36,14 +36,14 @@ func (c OIDCConfig) provider(consoleURL string) (*sso.Provider, error) {
 	case len(c.OIDCRoles) == 0:
 		return nil, usage.Errorf("--oidc-issuer requires --oidc-roles, such as edi-admins=admin,accounting=operator")
 	case consoleURL == "":
-		return nil, usage.Errorf("--oidc-issuer requires --console-url, because the provider redirects to CONSOLE-URL%s", console.SSOCallbackPath)
+		return nil, usage.Errorf("--oidc-issuer requires --console-url, because the provider redirects to CONSOLE-URL%s", web.SSOCallbackPath)
 	}
 	roles, err := sso.ParseRoles(c.OIDCRoles)
 	if err != nil {
 		return nil, usage.Errorf("--oidc-roles: %w", err)
 	}
 	return &sso.Provider{Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, ClientSecret: c.OIDCClientSecret, Roles: roles,
-		GroupsClaim: c.OIDCGroupsClaim, Scopes: slices.Clone(c.OIDCScopes), RedirectURL: consoleURL + console.SSOCallbackPath}, nil
+		GroupsClaim: c.OIDCGroupsClaim, Scopes: slices.Clone(c.OIDCScopes), RedirectURL: consoleURL + web.SSOCallbackPath}, nil
 }
 
 // isIssuer reports whether text is an issuer identifier (OpenID Connect Core §1.2), or is one but for plain HTTP on the

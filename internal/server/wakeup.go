@@ -6,8 +6,8 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/payables"
-	"github.com/edigw/edigw/internal/platform/wakeup"
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/platform/lease"
+	"github.com/edigw/edigw/internal/postgres/wakeup"
 )
 
 // timers lists the stored times at which a poller of the core gets work without a write: retries, deadlines and the ends

@@ -17,18 +17,18 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // idleRig is a gateway on a PostgreSQL server of its own, because writes to any database wake the pollers.
@@ -215,7 +215,7 @@ func TestSourceLeaseIsAHeartbeatButItsSettingsAreNot(t *testing.T) {
 func TestTheLeaseOfTheBaselinesIsAHeartbeat(t *testing.T) {
 	t.Parallel()
 	pool := pgtest.New(t)
-	w := &habits.Watcher{Pool: pool, Partners: func() []*partners.Partner { return nil }, Now: time.Now, NewID: uuid.New}
+	w := &baselines.Watcher{Pool: pool, Partners: func() []*partners.Partner { return nil }, Now: time.Now, NewID: uuid.New}
 	if err := w.Pass(t.Context()); err != nil {
 		t.Fatal(err)
 	}

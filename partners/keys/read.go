@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edigw/edigw/internal/platform/keystore"
+	"github.com/edigw/edigw/internal/protocol/keystore"
 )
 
 // Read parses a private key and its certificates from PEM (PKCS#8, PKCS#1 or SEC 1; RFC 7468) or password-protected

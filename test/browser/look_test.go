@@ -47,7 +47,7 @@ func TestMainPages(t *testing.T) {
 func runTours(t *testing.T, tours map[string]func(*testing.T), mustCover func(page string) bool) {
 	left := len(tours) // by -run
 	t.Cleanup(func() {
-		files, err := os.ReadDir("../../internal/console/templates")
+		files, err := os.ReadDir("../../web/templates")
 		check(t, err)
 		for _, f := range files {
 			name := strings.TrimSuffix(f.Name(), ".html")

@@ -16,8 +16,8 @@ import (
 
 	"github.com/edigw/edigw/bench/peers"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // onboardingTour takes a new installation to its first invoice using only the console: one start of the release build

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // retentionTour shortens a partner's windows, and purges by them when the grace has passed.

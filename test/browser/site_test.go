@@ -21,14 +21,14 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/server/partitions"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/advice"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestMain(m *testing.M) {

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/x12"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/as2"
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // TestAS2Faults sends what fails before it is received, under a name that is known. Each

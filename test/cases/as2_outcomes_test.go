@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // breaks has the handlers fail on documents whose number begins so, while it is on.

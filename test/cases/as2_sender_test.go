@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/as2"
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 	"github.com/edigw/edigw/partners"
 )
 

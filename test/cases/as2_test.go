@@ -25,8 +25,8 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/as2"
-	"github.com/edigw/edigw/entity"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -170,7 +170,7 @@ func (r *rig) mdnOf(resp *http.Response) *mdn {
 		return m
 	}
 	o := as2.Opener{Partner: &partners.Partner{AS2: partners.AS2{OldAlgorithms: []string{"sha1"}}, Certificates: []*partners.Certificate{{Label: "nordhafen", Purposes: []string{partners.AS2Sign}, X509: ours().Certificates[0]}}}, Now: time.Now()}
-	opened, err := o.Open(&entity.Entity{Body: bytes.Clone(m.body), Fields: []entity.Field{{Name: "Content-Type", Value: m.header.Get("Content-Type")}}}, as2.Wanted{})
+	opened, err := o.Open(&mimeentity.Entity{Body: bytes.Clone(m.body), Fields: []mimeentity.Field{{Name: "Content-Type", Value: m.header.Get("Content-Type")}}}, as2.Wanted{})
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 // TestKilledPurgeUnderLoad is the second half of case 94. It purges thousands of keys during up to 50 deliveries a second,

@@ -17,7 +17,7 @@ import (
 // mapped lines, so a resend is a duplicate whichever lines a release stored, even if the payload is gone.
 func TestAdvicesStoredWithWrongQuantitiesAreStillDuplicates(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("../../documents/testdata/despatch/*")
+	files, err := filepath.Glob("../../internal/store/documents/testdata/despatch/*")
 	if err != nil || len(files) != 3 {
 		t.Fatalf("inputs %v: %v", files, err)
 	}
@@ -77,7 +77,7 @@ func TestAdvicesStoredWithWrongQuantitiesAreStillDuplicates(t *testing.T) {
 // The key of a load covers its quantities, so it differs from the one that release 67662624 stored.
 func TestRenumberedCopyOfAMisreadLoadIsHeld(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../documents/testdata/despatch/01-stores.edi")
+	text, err := os.ReadFile("../../internal/store/documents/testdata/despatch/01-stores.edi")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 // Releases up to 289dfa72 map these inputs differently from the current code. A resend must still be a duplicate.
 func TestRemappedDocumentsAreStillDuplicates(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("../../documents/testdata/mapping/*")
+	files, err := filepath.Glob("../../internal/store/documents/testdata/mapping/*")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no inputs: %v", err)
 	}
@@ -69,7 +69,7 @@ func TestRemappedDocumentsAreStillDuplicates(t *testing.T) {
 
 // industryInvoices returns the industry samples that a release accepts, each with its own sender and number.
 func industryInvoices(t *testing.T, release string) map[string]string {
-	const directory = "../../documents/testdata/industry/"
+	const directory = "../../internal/store/documents/testdata/industry/"
 	files, err := os.ReadDir(directory)
 	if err != nil {
 		t.Fatal(err)

@@ -9,14 +9,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/release"
 	launcher "github.com/edigw/edigw/internal/testkit/site"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestUpgradeKeepsThePaymentDecisionsOfAMonth(t *testing.T) {

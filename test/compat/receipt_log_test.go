@@ -12,11 +12,11 @@ import (
 	"testing/fstest"
 	"time"
 
+	"github.com/edigw/edigw/internal/store/receiptlog"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/release"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
-	"github.com/edigw/edigw/receiptlog"
 )
 
 func TestReceiptLogsAreReadAcrossReleases(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/platform/rollback"
+	"github.com/edigw/edigw/internal/postgres/rollback"
 	"github.com/edigw/edigw/internal/testkit"
 	launcher "github.com/edigw/edigw/internal/testkit/site"
 )

@@ -17,9 +17,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/release"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // input is a document that the previous release posts, and that the partner sends again after the upgrade.
@@ -150,7 +150,7 @@ func inputs(t *testing.T) (list []input) {
 		list = append(list, input{name: name, before: next(text), after: []string{next(text)}})
 	}
 
-	files, err := filepath.Glob(testkit.Root(t, "documents/testdata/wild/[0-9]*"))
+	files, err := filepath.Glob(testkit.Root(t, "internal/store/documents/testdata/wild/[0-9]*"))
 	if err != nil || len(files) < 20 {
 		t.Fatalf("found %d inputs of changed mappings: %v", len(files), err)
 	}

@@ -15,7 +15,7 @@ import (
 // The previous release mapped these inputs differently. Their keys and content digests must still be the same.
 func TestXMLStoredWithAnOlderMappingIsStillADuplicate(t *testing.T) {
 	t.Parallel()
-	names, _ := filepath.Glob(testkit.Root(t, "documents/testdata/xml") + "/*.xml")                        // the pattern is valid
+	names, _ := filepath.Glob(testkit.Root(t, "internal/store/documents/testdata/xml") + "/*.xml")         // the pattern is valid
 	names = slices.DeleteFunc(names, func(name string) bool { return filepath.Base(name) == "order.xml" }) // no release reads orders
 	if len(names) < 14 {
 		t.Fatalf("only %d inputs", len(names))

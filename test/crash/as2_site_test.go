@@ -21,8 +21,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/as2"
-	"github.com/edigw/edigw/cms"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/partners"
 	ourkeys "github.com/edigw/edigw/partners/keys"
@@ -161,7 +161,7 @@ func (s *as2Site) judge(m as2Message, a answer) error {
 // acknowledges checks that an MDN is signed by us, positive, and for this very message.
 func (s *as2Site) acknowledges(m as2Message, contentType, body string) error {
 	us := &partners.Partner{Certificates: []*partners.Certificate{{Label: "ours", Purposes: []string{partners.AS2Sign}, X509: s.ours}}}
-	opened, err := (&as2.Opener{Partner: us, Now: time.Now()}).Open(&entity.Entity{Body: []byte(body), Fields: []entity.Field{{Name: "Content-Type", Value: contentType}}}, as2.Wanted{})
+	opened, err := (&as2.Opener{Partner: us, Now: time.Now()}).Open(&mimeentity.Entity{Body: []byte(body), Fields: []mimeentity.Field{{Name: "Content-Type", Value: contentType}}}, as2.Wanted{})
 	if err != nil {
 		return fmt.Errorf("the MDN cannot be opened: %w\n%s", err, body)
 	}

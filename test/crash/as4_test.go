@@ -15,8 +15,8 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/journal"
 	ourkeys "github.com/edigw/edigw/partners/keys"
 )
 

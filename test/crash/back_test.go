@@ -14,10 +14,10 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // TestTheDatabaseGoesBackBeneathAGateway puts an earlier copy of the cluster's files in

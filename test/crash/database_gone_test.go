@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/as4"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
-	"github.com/edigw/edigw/purge"
 )
 
 // TestDatabaseGoneAS2 takes the database away in the middle of a message: 503 and no

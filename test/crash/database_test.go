@@ -12,9 +12,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // TestDatabaseGone takes the database away in the middle of a delivery: 503,

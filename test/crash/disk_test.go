@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // Case 96: no room for the database, or for the spool. Nothing is acknowledged

@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // TestKillWithItsDatabase kills a gateway that runs PostgreSQL itself, and that

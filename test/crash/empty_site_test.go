@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // emptySite is a site whose database has no table yet.

@@ -8,9 +8,9 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // TestAPromotionIsHeldOnlyIfItLostAMessage promotes a standby that has, or lacks, the last acknowledged message. The

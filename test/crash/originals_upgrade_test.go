@@ -8,10 +8,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/release"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/outbox"
 )
 
 // The current build delivers the files of release 67662624, which had no subscriptions to originals. The previous release

@@ -16,10 +16,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // newerPostgres returns the directory with the binaries of PostgreSQL 17. It follows the link, because the server's account

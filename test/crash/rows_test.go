@@ -13,14 +13,14 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/internal/retention/inventory"
 )
 
 // writtenApart reports whether a partner may have rows in a table without a committed delivery, because they are
 // configuration, refusals or the work of a background job. Control numbers are leased in blocks outside the transaction.
 func writtenApart(rule inventory.Rule) bool {
 	owners := []string{"partners", "internal/inbound/held", "internal/projection/archive", "internal/projection/reporting",
-		"internal/server/recovery", "internal/payables/erp", "internal/payables/invoices", "internal/payables/payment",
+		"internal/restore/recovery", "internal/payables/erp", "internal/payables/invoices", "internal/payables/payment",
 		"internal/payables/respond"}
 	tables := []string{"control_number", "document_search", "document_seller", "habit", "habit_series", "match_purged", "purge_step",
 		"refusal"}

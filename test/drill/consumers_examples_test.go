@@ -15,8 +15,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // The manual's readers run too, including those of release 0.6, which know neither stable IDs nor expired cursors.

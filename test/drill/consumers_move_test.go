@@ -11,8 +11,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // consumerSettings are the parameters of every PostgreSQL server in the consumers' scenario.

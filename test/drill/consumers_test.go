@@ -16,9 +16,9 @@ import (
 
 	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/testkit"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
-	"github.com/edigw/edigw/targets"
 )
 
 // consumerRun plays moves, restores, resends and a purge against one gateway without payment checks. Its oracle counts the

@@ -19,6 +19,7 @@ import (
 
 	"github.com/edigw/edigw/bench/site"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/dovecot"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
@@ -26,7 +27,6 @@ import (
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/partners/keys"
-	"github.com/edigw/edigw/targets"
 )
 
 // gateway keeps its addresses and data directory across restarts.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/edigw/edigw/internal/platform/undelivered"
+	"github.com/edigw/edigw/internal/store/undelivered"
 )
 
 // Two webhooks get the events of the plain organisation and of one other supplier. The second is paused from before each old

@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/erp/odoo/json2"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	"github.com/edigw/edigw/internal/testkit/odoo"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // testCalls counts every call that Odoo gets between the receipt of twenty invoices and their delivery. They come from five

@@ -12,8 +12,8 @@ import (
 	"github.com/edigw/edigw/internal/payables/erp/tryton"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	odootest "github.com/edigw/edigw/internal/testkit/odoo"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	trytontest "github.com/edigw/edigw/internal/testkit/tryton"
-	"github.com/edigw/edigw/pgtest"
 )
 
 var products = []product{{

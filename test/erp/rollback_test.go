@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestARollbackBooksNoInvoiceThatTheBooksHaveBlocked(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 const module = "github.com/edigw/edigw"

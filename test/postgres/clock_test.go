@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // Consumers order originals by their modification time, so a gateway whose clock is behind must not use that clock.

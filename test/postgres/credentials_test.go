@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestDeliveriesResumeAfterAPasswordRotation(t *testing.T) {

@@ -16,11 +16,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // The two ends of a link that exists only between the test's own network namespaces (RFC 5737).

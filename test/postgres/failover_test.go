@@ -23,12 +23,12 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func startServer(t *testing.T, options embeddedpg.Options) *embeddedpg.Server {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // loadForeignEvents inserts events as a dump from a cluster with a far higher transaction counter does. They span more

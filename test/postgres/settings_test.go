@@ -11,12 +11,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestEveryQueryModeReceivesInAnotherSchema(t *testing.T) {

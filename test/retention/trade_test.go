@@ -17,9 +17,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/targets"
 )
 
 // The organisations with payment checks on and off.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/internal/retention/inventory"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 

@@ -13,12 +13,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/release"
 	"github.com/edigw/edigw/internal/testkit/site"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // compareWithPreviousRelease runs the previous release on one copy of a demo, and the current build on another.

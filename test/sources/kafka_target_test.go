@@ -18,10 +18,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/broker"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
 )
 
 // target returns a target that writes to the topic. change adjusts one that uses neither TLS nor compression.

@@ -14,11 +14,11 @@ import (
 	"github.com/google/uuid"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/edigw/edigw/internal/platform/rabbitmq"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/protocol/rabbitmq"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/broker"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
 )
 
 // openTarget opens a target on the shared broker. change adjusts a spec that logs in with a password, without TLS.

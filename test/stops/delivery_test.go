@@ -16,11 +16,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // deliveryStop is a scenario in which accepted documents wait, and the states of the code that it reaches; see deliveryStates.
@@ -237,7 +237,7 @@ func deliveryStates(t *testing.T) []string {
 	for s := outbox.ToBeSent; !strings.HasPrefix(s.String(), "state "); s++ {
 		states = append(states, s.String())
 	}
-	file, err := parser.ParseFile(gotoken.NewFileSet(), testkit.Root(t, "outbox/stream_send.go"), nil, 0)
+	file, err := parser.ParseFile(gotoken.NewFileSet(), testkit.Root(t, "internal/store/outbox/stream_send.go"), nil, 0)
 	must(t, err)
 	ast.Inspect(file, func(n ast.Node) bool {
 		if name, ok := n.(*ast.Ident); ok && strings.HasPrefix(name.Name, "Err") {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/httpin"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/transport/httpin"
 )
 
 // Why a reason has no scenario.
@@ -37,8 +37,8 @@ var withoutScenario = map[string]string{
 
 // reasonsInSource finds the reasons that are in no exported list. Those of the gateway are tested over HTTP.
 var reasonsInSource = []struct{ transport, files, pattern string }{
-	{"http", "httpin/*.go", `(?:reason: |refused\(|return nil, )"([a-z-]+)"`},
-	{"http", "proxy/*.go", `Reason\w+ += "([a-z-]+)"`},
+	{"http", "internal/transport/httpin/*.go", `(?:reason: |refused\(|return nil, )"([a-z-]+)"`},
+	{"http", "internal/protocol/proxy/*.go", `Reason\w+ += "([a-z-]+)"`},
 	{"http", "partners/*.go", `return "([a-z-]*(?:certificate|key)-[a-z-]+|[a-z]+-certificate)"`},
 	{"http", "gateway/metrics*.go", `(?:return|internalError =) "([a-z]+-[a-z-]+)"`},
 	{"as2", "as2/*.go", `reason: "([a-z0-9-]+)"`},

@@ -14,8 +14,8 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/protocol/cms"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 

@@ -23,10 +23,10 @@ import (
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/site"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/pgtest"
 )
 
 const token = "edigw-token-of-the-partner-acme-0123456789"

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // people are those who decide: the second approves what the first proposes. The third

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
-	"github.com/edigw/edigw/pgtest"
 )
 
 const (

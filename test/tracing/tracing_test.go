@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 	"github.com/edigw/edigw/test/eventschema"
 )
 

@@ -18,9 +18,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/backend"
@@ -30,14 +28,16 @@ import (
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/server/partitions"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/lease"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
-	"github.com/edigw/edigw/purge"
 )
 
 // installed is the time at which the gateway and its partners are set up.

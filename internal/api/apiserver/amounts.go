@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // amountRule states what a route does for a user whose amounts are withheld. Routes that issue credentials,

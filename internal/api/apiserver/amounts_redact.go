@@ -13,9 +13,9 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/platform/secrecy"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Fields are classified by their JSON name, so that typed values and stored JSON are treated alike. Amounts also occur

@@ -13,10 +13,10 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/docread"
 	"github.com/edigw/edigw/internal/format/xmldoc"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // downloadAttachment sends a file that an XML document embeds. It decodes the file from the stored payload while

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/bench/invoic"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // receiveWithAttachment posts a UBL invoice that embeds the file, and returns the path of its document.

@@ -7,21 +7,21 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 var baselineRoutes = []Route{{
 	Method: http.MethodGet, Path: "/partners/{partner}/habits", Role: accounts.Viewer, amounts: noAmounts,
 	id: "partnerHabits", do: (*call).partnerHabits,
 	summary:  "Get a partner's traffic baseline and recommended settings",
-	response: ok[habits.Report]("The traffic baseline and the amount of data used to calculate it"),
+	response: ok[baselines.Report]("The traffic baseline and the amount of data used to calculate it"),
 }, {
 	Method: http.MethodGet, Path: "/gaps", Role: accounts.Viewer, amounts: noAmounts,
 	id: "listGaps", do: (*call).listGaps, Query: gapFilters,
 	summary:  "List gaps in control references, newest first",
-	response: ok[api.Page[habits.Gap]]("A page"),
+	response: ok[api.Page[baselines.Gap]]("A page"),
 }, {
 	Method: http.MethodPost, Path: "/gaps/{partner}/{gap_id}/dismiss", Role: accounts.Operator, amounts: noAmounts,
 	id: "dismissGap", do: (*call).dismissGap,
@@ -54,20 +54,20 @@ func (c *call) partnerHabits() error {
 
 // listGaps gives numbers that did not come, the latest first.
 func (c *call) listGaps() error {
-	f := habits.GapFilter{Partner: c.text["partner"], State: c.text["state"], Limit: c.limit + 1}
+	f := baselines.GapFilter{Partner: c.text["partner"], State: c.text["state"], Limit: c.limit + 1}
 	if c.cursor != "" {
 		id, partner, _ := strings.Cut(c.cursor, "\t")
 		gap, err := uuid.Parse(id)
 		if err != nil {
 			return badCursor()
 		}
-		f.Before = &habits.GapRef{Partner: partner, ID: gap}
+		f.Before = &baselines.GapRef{Partner: partner, ID: gap}
 	}
 	list, err := c.api.Habits.Gaps(c.ctx(), f)
 	if err != nil {
 		return err
 	}
-	return c.reply(http.StatusOK, pageOf(&c.query, list, func(g *habits.Gap) string { return g.ID.String() + "\t" + g.Partner }))
+	return c.reply(http.StatusOK, pageOf(&c.query, list, func(g *baselines.Gap) string { return g.ID.String() + "\t" + g.Partner }))
 }
 
 // dismissGap closes a gap by hand.
@@ -93,7 +93,7 @@ func (c *call) dismissGap() error {
 		return err
 	}
 	err = c.api.Change(c.ctx(), c.who, accounts.Entry{Action: "gap.dismissed", Subject: id.String(), Partner: partner}, asked, c.api.DismissGap(p, id, c.who.Person, asked.Reason))
-	if errors.Is(err, habits.ErrNoGap) {
+	if errors.Is(err, baselines.ErrNoGap) {
 		return &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: "no such open gap; see `edigw messages gaps list`"}
 	}
 	if err != nil {

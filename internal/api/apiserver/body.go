@@ -17,7 +17,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apischema"
-	"github.com/edigw/edigw/jsontext"
+	"github.com/edigw/edigw/internal/platform/jsontext"
 )
 
 // MaxBody is the default size limit of a request body, in bytes. A configuration may have partners.MaxText, so that

@@ -11,13 +11,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/format/ledgerfile"
 	"github.com/edigw/edigw/internal/payables/books"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/platform/table"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // maxBooksBody limits a load in JSON, which is held in memory.

@@ -3,10 +3,10 @@ package apiserver
 import (
 	"net/http"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 var chainRoutes = []Route{{

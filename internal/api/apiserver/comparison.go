@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/compare"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The limits of a comparison in business terms.

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // summaryFacts returns the facts that identify a document, and those that say how much is paid to whom. They precede

@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/partners"
 )

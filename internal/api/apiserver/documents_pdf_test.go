@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/pdftest"
 )
 

@@ -3,9 +3,9 @@ package apiserver
 import (
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestDocumentIsReadInPages(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // searchDocuments interprets the parameter q. It returns the partners whose documents all match the text, and the

@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestDocumentsAreSearched(t *testing.T) {

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 var driftCauseRoutes = []Route{{

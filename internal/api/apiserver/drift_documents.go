@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Beyond these limits, a drift is compared only by its segments.

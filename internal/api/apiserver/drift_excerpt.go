@@ -1,10 +1,10 @@
 package apiserver
 
 import (
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/compare"
 )
 
 // selectsFromBatch reports whether a comparison is limited to one held message of a large batch. v may be nil.

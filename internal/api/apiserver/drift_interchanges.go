@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/compare"
 )
 
 func byteRangeOf(ic *edi.Interchange) *api.ByteRange {

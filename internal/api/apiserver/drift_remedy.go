@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/partners"
 )
 

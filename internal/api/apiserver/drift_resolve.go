@@ -9,10 +9,10 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -9,13 +9,13 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/payables/erp"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 const erpDestinationExample = `{"kind": "http", "organisation": "north", "settings": {"url": "https://erp.example/invoices"}}`

@@ -7,9 +7,9 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 var eventRoutes = []Route{{

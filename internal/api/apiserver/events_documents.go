@@ -10,10 +10,10 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/docread"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // fullFeedPage is the size in bytes at which a page with documents ends early, because most readers hold a page in memory.

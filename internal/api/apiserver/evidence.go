@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // The evidence of a message is a zip: what came, what was answered, what became of

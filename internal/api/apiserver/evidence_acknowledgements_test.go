@@ -11,9 +11,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/outbox"
 )
 
 func TestEvidenceOfAcknowledgementsThatLeave(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // What a zip takes, since the names of its files and its manifest are held until its end:

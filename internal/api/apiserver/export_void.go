@@ -3,11 +3,11 @@ package apiserver
 import (
 	"io"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/doc/convention"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/payables/invoices"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // UBL has no element for an invoice's state, status or message function, so every file would look like a bill to pay.

@@ -3,8 +3,8 @@ package apiserver
 import (
 	"net/http"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 var failureRoutes = []Route{{

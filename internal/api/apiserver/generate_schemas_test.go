@@ -14,12 +14,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/api/schemagen"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -54,7 +54,7 @@ type schemaGenerator struct {
 }
 
 func newSchemaGenerator(t *testing.T) *schemaGenerator {
-	comments, err := schemagen.Comments("..", "../../projection/inventory")
+	comments, err := schemagen.Comments("..", "../../retention/inventory")
 	notes, err2 := schemagen.Notes(notesFile)
 	if err := cmp.Or(err, err2); err != nil {
 		t.Fatal(err)
@@ -93,6 +93,9 @@ func (g *schemaGenerator) describe(place string) (reflect.StructTag, string) {
 	return reflect.StructTag(tag), cmp.Or(strings.TrimSpace(text), g.comments[place])
 }
 
+// publishedPrefixes replaces the names of some packages in component names, on which generated clients depend.
+var publishedPrefixes = map[string]string{"model": "documents", "baselines": "habits", "detection": "node"}
+
 // name returns the name of a type's component.
 func (g *schemaGenerator) name(t reflect.Type) string {
 	if tag, _ := g.describe(t.String()); tag.Get("name") != "" {
@@ -102,9 +105,7 @@ func (g *schemaGenerator) name(t reflect.Type) string {
 		return g.name(t.Field(0).Type.Elem()) + "Page"
 	}
 	if pkg := path.Base(t.PkgPath()); pkg != "api" {
-		if pkg == "model" { // its types are published under the names of their aliases
-			pkg = "documents"
-		}
+		pkg = cmp.Or(publishedPrefixes[pkg], pkg)
 		return strings.ToUpper(pkg[:1]) + pkg[1:] + t.Name()
 	}
 	return t.Name()

@@ -6,8 +6,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/habits"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -49,7 +49,7 @@ func TestGaps(t *testing.T) {
 	r := newRig(t)
 	first, second := openGap(t, r), openGap(t, r)
 	var page struct {
-		Items []habits.Gap
+		Items []baselines.Gap
 		Next  string
 	}
 	r.Get(accounts.Viewer, "/gaps?state=open&partner=acme&limit=1", &page)
@@ -77,7 +77,7 @@ func TestGaps(t *testing.T) {
 	}
 	page.Next = ""
 	r.Get(accounts.Viewer, "/gaps?state=closed", &page)
-	if len(page.Items) != 1 || page.Items[0].Reason != "a test of theirs" || page.Items[0].Cause != habits.Dismissed || page.Items[0].Closed == nil {
+	if len(page.Items) != 1 || page.Items[0].Reason != "a test of theirs" || page.Items[0].Cause != baselines.Dismissed || page.Items[0].Closed == nil {
 		t.Errorf("%+v", page)
 	}
 	if a := r.Ask(r.Tokens[accounts.Viewer], "GET", "/gaps?cursor=AAAA", ""); a.Status != http.StatusUnprocessableEntity {
@@ -88,12 +88,12 @@ func TestGaps(t *testing.T) {
 func TestHabits(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	var report habits.Report
+	var report baselines.Report
 	r.Get(accounts.Viewer, "/partners/acme/habits", &report)
 	if report.Rests == "" || report.Silence.Setting != "auto" || len(report.Advice) != 0 {
 		t.Errorf("%+v", report)
 	}
-	report = habits.Report{}
+	report = baselines.Report{}
 	r.Get(accounts.Viewer, "/partners/"+learned(t, r)+"/habits", &report)
 	if len(report.Warnings) < 2 || len(report.Advice) < 2 || len(report.Series) != 1 || report.Series[0].Last != "00412" || report.Silence.SilentSince == nil {
 		t.Errorf("%+v", report)

@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/inbound/admission"
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
 )
 
 // maxImportArchive is the size limit of a batch of files. It allows for small files before one of the largest size.
@@ -107,9 +107,9 @@ func importProblem(err error) error {
 	switch _, noRoom := errors.AsType[*gateway.NoRoom](err); {
 	case errors.Is(err, gateway.ErrTooLarge):
 		return &http.MaxBytesError{Limit: api.MaxImportFile}
-	case errors.Is(err, wire.ErrSlow):
+	case errors.Is(err, httpbody.ErrSlow):
 		return slowBody()
-	case errors.Is(err, wire.ErrIncomplete):
+	case errors.Is(err, httpbody.ErrIncomplete):
 		return badBody("the body is truncated")
 	case noRoom, errors.Is(err, gateway.ErrSpoolFull), errors.Is(err, gateway.ErrSpoolShare):
 		return &api.Problem{Status: http.StatusServiceUnavailable, Type: "busy",

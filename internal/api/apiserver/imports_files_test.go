@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // tarOf returns an archive with a directory and the given files.

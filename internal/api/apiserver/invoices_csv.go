@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/invoices"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 var invoiceHeadings = []string{"supplier_name", "vendor_number", "number", "type_code", "issue_date", "due_date",

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/internal/format/unwrap"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // partsOf returns the outcomes of the parts of a delivery that is an email or another container. It returns nil for

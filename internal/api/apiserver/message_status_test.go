@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/outbox"
 )
 
 func TestMessageStatus(t *testing.T) {

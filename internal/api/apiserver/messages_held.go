@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/held"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // describeHeld completes the summaries of deliveries whose only document was held, and so was not stored. Once their

@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/platform/stagekey"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stagekey"
 	"github.com/edigw/edigw/partners"
 )
 

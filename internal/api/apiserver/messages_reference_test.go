@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

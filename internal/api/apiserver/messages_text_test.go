@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 

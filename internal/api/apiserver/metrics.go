@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // metricsRoute serves all metrics to a token, including the amounts. It is not part of the versioned API.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 var outboundQueueRoutes = []Route{{

@@ -14,8 +14,8 @@ import (
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/internal/platform/filetimes"
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/filetimes"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
 )
 
 // maxWarningHeaders limits the warnings of a dry run, because proxies limit the size of a response header.
@@ -141,9 +141,9 @@ func (c *call) submissionProblem(err error) error {
 	switch _, noRoom := errors.AsType[*gateway.NoRoom](err); {
 	case errors.Is(err, gateway.ErrTooLarge):
 		return &http.MaxBytesError{Limit: submit.MaxSize}
-	case errors.Is(err, wire.ErrSlow):
+	case errors.Is(err, httpbody.ErrSlow):
 		return slowBody()
-	case errors.Is(err, wire.ErrIncomplete):
+	case errors.Is(err, httpbody.ErrIncomplete):
 		return badBody("the body is truncated; send the request again with the same Idempotency-Key")
 	case noRoom, errors.Is(err, gateway.ErrSpoolFull), errors.Is(err, gateway.ErrSpoolShare), errors.Is(err, gateway.ErrNotDurable):
 		return &api.Problem{Status: http.StatusServiceUnavailable, Type: "busy", RetryAfter: "30",

@@ -8,14 +8,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/invoicequeue"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/projection/reporting"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 var overviewRoutes = []Route{{

@@ -7,22 +7,22 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
 )
 
 // net/http sets no deadline on a request body, and drains up to 256 KiB of an unread one before it responds. Without
 // these timeouts a client could hold a connection forever by declaring a body and never sending it.
 const (
-	defaultUnread = 2 * time.Second  // for a body that no route reads
-	DefaultPace   = wire.DefaultPace // for each paceBytes of a body that is read
-	paceBytes     = wire.PaceBytes
+	defaultUnread = 2 * time.Second      // for a body that no route reads
+	DefaultPace   = httpbody.DefaultPace // for each paceBytes of a body that is read
+	paceBytes     = httpbody.PaceBytes
 )
 
 // paced is middleware that applies the body timeouts to every request.
 func (a *Server) paced(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength != 0 {
-			b := &pacedBody{Closer: r.Body, body: wire.NewBody(w, r, math.MaxInt64, a.pace)}
+			b := &pacedBody{Closer: r.Body, body: httpbody.NewBody(w, r, math.MaxInt64, a.pace)}
 			b.body.BestEffort = true
 			b.leave = func() {
 				deadline := time.Now().Add(cmp.Or(a.unread, defaultUnread))
@@ -41,10 +41,10 @@ func (a *Server) paced(next http.Handler) http.Handler {
 	})
 }
 
-// pacedBody adapts wire.Body to a request body.
+// pacedBody adapts httpbody.Body to a request body.
 type pacedBody struct {
 	io.Closer
-	body  *wire.Body
+	body  *httpbody.Body
 	leave func() // sets the short timeout for the unread rest
 }
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/wait"
 )
 

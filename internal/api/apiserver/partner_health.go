@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -15,7 +15,7 @@ import (
 var withHealth = Parameter{"with", Text, []string{"health"}, "Include connection health"}
 
 // healthOf reads it; standings are those of all partners, and refused has the open refusals of p.
-func (c *call) healthOf(p *partners.Partner, standings []habits.Standing, refused []status.OpenRefusal) (*api.PartnerHealth, error) {
+func (c *call) healthOf(p *partners.Partner, standings []baselines.Standing, refused []status.OpenRefusal) (*api.PartnerHealth, error) {
 	last, err := c.api.Journal.List(c.ctx(), journal.Filter{Partners: []string{p.ID}, Limit: 1})
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func (c *call) healthOf(p *partners.Partner, standings []habits.Standing, refuse
 			}
 		}
 	}
-	if i := slices.IndexFunc(standings, func(s habits.Standing) bool { return s.Partner == p.ID }); i >= 0 {
+	if i := slices.IndexFunc(standings, func(s baselines.Standing) bool { return s.Partner == p.ID }); i >= 0 {
 		h.Silent, h.Gaps = standings[i].Silent, standings[i].Gaps
 	}
 	for _, end := range p.Ends(time.Now()) {

@@ -10,16 +10,16 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection/archive"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // AsProblem converts an error to a problem. An error of unknown type is an internal error.

@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // profileRoute serves runtime profiles if API.Profiling is set. It is not part of the versioned API.

@@ -7,7 +7,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 func TestProfilesAreOptInAndOnlyForAdministrators(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // What clients and the libraries under them do beside the API's own words.

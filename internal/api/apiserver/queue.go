@@ -11,11 +11,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 var approvalsParameter = Parameter{"approvals", Text, []string{"all"}, "Give every item with a proposal the kind approval"}

@@ -9,7 +9,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // sendUnsent sends a partner's recent unsent acknowledgements, oldest first. It stops at the first error, and can be repeated.

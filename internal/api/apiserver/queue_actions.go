@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // queueItems finds the open items that have one of the IDs, or whose problem has. See queue.Queue.Named.

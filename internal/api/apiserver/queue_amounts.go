@@ -3,9 +3,9 @@ package apiserver
 import (
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // addRowAmounts sums the invoices of each row among the items.

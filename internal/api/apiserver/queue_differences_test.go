@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 func (c *call) retryQueueItems() error {

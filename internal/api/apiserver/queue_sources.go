@@ -7,9 +7,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/inbound/held"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // WorstRowsHeader lets the console's overview read the counts and the five worst rows from a cache. The request's

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 var recoveryRoutes = []Route{{
@@ -19,7 +19,7 @@ var recoveryRoutes = []Route{{
 		"the same data directory. Messages that have been resent or received from the archive are omitted. If no restore was detected, the " +
 		"check runs only when `since` is given. The report also lists the outbound submissions that a restore has removed, " +
 		"and the archived originals that have not been replayed.",
-	response: ok[node.Report]("The missing messages, by partner"),
+	response: ok[detection.Report]("The missing messages, by partner"),
 }, {
 	Method: http.MethodPost, Path: "/recovery/partners/{partner}/close", Role: accounts.Admin, amounts: noAmounts,
 	id: "closeRecovery", do: (*call).closeRecovery,

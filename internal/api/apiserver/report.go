@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // reportDocument notes what the program that reads the documents did with one.

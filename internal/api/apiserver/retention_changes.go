@@ -4,8 +4,8 @@ import (
 	"net/http"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // previewConfiguration counts what would go if YAML were applied, of every partner that has

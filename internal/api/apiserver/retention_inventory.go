@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 func (c *call) showInventory() error {

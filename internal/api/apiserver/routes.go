@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/platform/table"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // Routes lists every API operation. Each group is declared beside its handlers.

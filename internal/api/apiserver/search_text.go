@@ -10,9 +10,9 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/search"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (

@@ -10,10 +10,10 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/parser"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/platform/secrecy"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

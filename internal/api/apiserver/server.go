@@ -8,13 +8,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/invoicequeue"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/platform/lru"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // Server serves the routes of the API.

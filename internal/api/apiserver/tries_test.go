@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 func TestWrongTokens(t *testing.T) {

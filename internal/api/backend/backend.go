@@ -11,14 +11,11 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/sso"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/erp"
@@ -26,16 +23,19 @@ import (
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/respond"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/platform/backupstate"
 	"github.com/edigw/edigw/internal/projection/archive"
-	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/restore/backupstate"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/retention/inventory"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // Services are the stores and operations behind the operations listener. All fields are required unless noted.
@@ -61,7 +61,7 @@ type Services struct {
 	Payments         *payment.Store
 	Responses        *respond.Responder
 	ERP              *erp.Store
-	Habits           habits.Store
+	Habits           baselines.Store
 	Gateway          *gateway.Gateway     // applies drift decisions, replays and discards
 	Purger           *purge.Purger        // reports the purge status and computes purge previews
 	Archive          *archive.Archive     // nil reads only the packs in the database
@@ -141,7 +141,7 @@ type Services struct {
 	Purge func(ctx context.Context, by accounts.Identity) (*purge.Report, error)
 	// Recover finds messages that were acknowledged since the given time, or since the last restore, and are missing
 	// from the database.
-	Recover func(ctx context.Context, since *time.Time) (*node.Report, error)
+	Recover func(ctx context.Context, since *time.Time) (*detection.Report, error)
 	// EndRecoveryWait gives up the messages that a partner has yet to resend after a restore, and audits that.
 	EndRecoveryWait func(ctx context.Context, by accounts.Identity, partner string) error
 	// ReplayArchive receives the archived originals that a restore has removed, of one partner or, if it is "", of all.

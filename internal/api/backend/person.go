@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/approval"
 )
 
 // PersonOf returns a caller as the rule of dual approval sees them.

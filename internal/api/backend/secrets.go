@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/outbox"
 )
 
 // Connections tests subscriptions and sources, and stores their secrets.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/platform/filetimes"
+	"github.com/edigw/edigw/internal/protocol/filetimes"
 )
 
 // Result is the outcome of submitting one file.

@@ -3,12 +3,12 @@ package inspect
 import (
 	"errors"
 
-	"github.com/edigw/edigw/compare"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // formatOf returns the format of a side, or "" if it has no readable message.

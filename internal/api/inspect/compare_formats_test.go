@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/inspect"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/testkit/twin"
 )
 

@@ -10,15 +10,15 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxFindings limits the findings that are listed. Errors take priority, and the rest are only counted.

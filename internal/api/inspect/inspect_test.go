@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // goodsTotalInvoice gives its line amount as a goods item total (MOA+66). Without that role, the line counts as 0.

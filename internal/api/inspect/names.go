@@ -1,9 +1,9 @@
 package inspect
 
 import (
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/x12"
 )

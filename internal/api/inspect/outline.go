@@ -7,13 +7,13 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/structure"
 )
 
 // Limits of one outline page.

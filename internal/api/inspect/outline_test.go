@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/structure"
 )
 
 // FuzzOutline pages through a payload: every byte is in one row, and no row is long.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/structure"
 )
 
 // segment describes one segment in the output of Inspect.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/payables/respond"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // responses adds the rejections of which a supplier has not been notified, and those that no longer hold. Once a

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Amount formats an amount with at least two decimal places, as in 1 670.70 EUR. It returns "" if there is no amount.

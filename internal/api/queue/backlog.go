@@ -13,9 +13,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/internal/platform/undelivered"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/undelivered"
 )
 
 // briefFailure is how long a failure may last and still be expected to heal itself.

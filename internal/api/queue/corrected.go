@@ -11,8 +11,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // withoutCorrected omits the rejections whose content has arrived later, under the same key or the same document numbers. It

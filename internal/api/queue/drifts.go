@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
-	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/store/approval"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // AlertsWithRisk returns the latest undecided alerts of a filter that can have a risk. Only the amounts in the payloads

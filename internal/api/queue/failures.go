@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // maxFailures limits the failures of each kind that Failures returns.

@@ -9,14 +9,14 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/internal/platform/undelivered"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/undelivered"
 )
 
 // stoppedStream is a partner's stream that is paused, or that has failed for longer than briefFailure.

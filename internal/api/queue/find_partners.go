@@ -8,11 +8,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/platform/approval"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/store/approval"
 )
 
 // certificateNotice is how long before its expiry a certificate enters the queue.
@@ -88,10 +88,10 @@ func findSilentPartners(ctx context.Context, s *Search) error {
 }
 
 func findGaps(ctx context.Context, s *Search) (err error) {
-	for g := range Records(&err, func(last *habits.Gap) ([]*habits.Gap, error) {
-		filter := habits.GapFilter{State: "open", Limit: PageSize}
+	for g := range Records(&err, func(last *baselines.Gap) ([]*baselines.Gap, error) {
+		filter := baselines.GapFilter{State: "open", Limit: PageSize}
 		if last.ID != uuid.Nil {
-			filter.Before = &habits.GapRef{Partner: last.Partner, ID: last.ID}
+			filter.Before = &baselines.GapRef{Partner: last.Partner, ID: last.ID}
 		}
 		return s.Habits.Gaps(ctx, filter)
 	}) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 func TestOnlyALaterRequestWithItsTransportIDEndsARefusal(t *testing.T) {

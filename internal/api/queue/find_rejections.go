@@ -9,14 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/platform/stagekey"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
 // The journal is read in rounds of rowsPerRound. Each further round leaves out the partner that filled the last one.

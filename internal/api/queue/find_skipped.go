@@ -5,7 +5,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // findSkippedDocuments offers the backfill of each subscription that starts after some documents, although nobody has asked for that.

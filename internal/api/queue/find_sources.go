@@ -9,9 +9,9 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/store/approval"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/journal"
 )
 
 // sourceStartup is how long a new or changed source may take to connect.

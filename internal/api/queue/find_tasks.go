@@ -9,7 +9,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // findStuckTasks finds the outbound tasks that have been given up, or whose result is unknown. A task that an operator has

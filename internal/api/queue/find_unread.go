@@ -8,8 +8,8 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/inbound/missing"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // findUnreadFiles finds the files that came beside a document and were not read, until the same bytes have been accepted. A

@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // findRefusedSubmissions finds the documents that a source or drop folder could not submit, until a submission with

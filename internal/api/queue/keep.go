@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/missing"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // keepOverlap exceeds the time between the arrival of a delivery and its commit, so an earlier call of Keep has seen older ones.

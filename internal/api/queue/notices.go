@@ -12,9 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/internal/platform/problemevent"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/problemevent"
 )
 
 // noticeMemory is how long a notice outlasts its problem, to count the returns.

@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/platform/problemevent"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/problemevent"
 	"github.com/edigw/edigw/partners"
 )
 

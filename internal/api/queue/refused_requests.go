@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/inbound/refusals"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // The limits of the lists in a row of refused requests.

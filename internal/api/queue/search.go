@@ -9,14 +9,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/inbound/missing"
-	"github.com/edigw/edigw/internal/platform/problemevent"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/problemevent"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/journal"
 	"github.com/edigw/edigw/partners"
 )
 

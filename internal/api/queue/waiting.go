@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/internal/platform/undelivered"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/undelivered"
 )
 
 // WaitingEvents counts the events that wait in a subscription, for those of the partners or organisations that have any.

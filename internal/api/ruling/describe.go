@@ -5,10 +5,10 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Forwarders returns the subscriptions that receive the rejection notices of the drift's partner.

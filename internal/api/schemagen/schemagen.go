@@ -1,4 +1,4 @@
-// Package schemagen derives JSON Schemas from Go types. The tests that generate documents/schema.json and the OpenAPI
+// Package schemagen derives JSON Schemas from Go types. The tests that generate internal/store/documents/schema.json and the OpenAPI
 // document share it.
 package schemagen
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // Roles maps a provider's groups to roles.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 func TestGroupsMapToTheHighestRole(t *testing.T) {

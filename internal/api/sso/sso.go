@@ -20,8 +20,8 @@ import (
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/platform/httppool"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // ErrUnavailable reports that the provider's metadata could not be read.

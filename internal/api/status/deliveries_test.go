@@ -3,8 +3,8 @@ package status
 import (
 	"testing"
 
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 func TestReceiptStateByTransport(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 func TestDiagnosisIsOneReadableLine(t *testing.T) {

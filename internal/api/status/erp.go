@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/erp"
-	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/health"
 )
 
 // HandoverOf converts a hand-over to an ERP destination.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // ParkedEventOf describes a parked event, with the document that it is about.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/partners"
 )
 

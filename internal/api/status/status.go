@@ -6,8 +6,8 @@ import (
 	"context"
 	"encoding/hex"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/platform/header"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/protocol/header"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 

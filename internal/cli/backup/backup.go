@@ -15,16 +15,16 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/durable"
 	"github.com/edigw/edigw/internal/platform/periodic"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/restore/detection"
 	"github.com/edigw/edigw/internal/server"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/outbox"
 )
 
 // Metadata describes a backup. It is written last, so a backup without it is incomplete.
@@ -160,7 +160,7 @@ func prepareRestored(ctx context.Context, url string, m Metadata, log *slog.Logg
 		if err := outbound.RestoredTx(ctx, tx); err != nil {
 			return err
 		}
-		if err := node.RestoredTx(ctx, tx, m.BegunAt); err != nil {
+		if err := detection.RestoredTx(ctx, tx, m.BegunAt); err != nil {
 			return err
 		}
 		return outbox.HoldTx(ctx, tx, "", "the database was restored from a backup. "+m.RecoveryPoint()+

@@ -12,9 +12,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/edigw/edigw/embeddedpg"
-	"github.com/edigw/edigw/internal/platform/backupstate"
 	"github.com/edigw/edigw/internal/platform/durable"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/restore/backupstate"
 )
 
 // Schedule describes a series of backups in one directory.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/backupstate"
+	"github.com/edigw/edigw/internal/restore/backupstate"
 )
 
 func writeBackup(dir string) error { return writeBackupOf("the gateway's", dir) }

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/compare"
 )
 
 // repeatInvoice sends an invoice, a retry and a changed copy, whose drift stays open for the user.

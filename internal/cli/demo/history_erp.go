@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The history's ERP imports released invoices from a folder, and reports their status through the API.

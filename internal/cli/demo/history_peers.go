@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // peers plays the systems that the gateway calls, on loopback: a reporting webhook and the suppliers' order endpoints.

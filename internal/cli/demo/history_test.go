@@ -15,7 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/cli/demo"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit/apicheck"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func TestHistoryLeavesOpenWorkAndTheRealClock(t *testing.T) {

@@ -28,10 +28,10 @@ import (
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/site"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/pgtest"
 )
 
 // The crawler visits a limited number of pages that differ only in their IDs, or in the values of their filters.

@@ -11,13 +11,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
+	"github.com/edigw/edigw/internal/restore/detection"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/server/partitions"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/migrations"
-	"github.com/edigw/edigw/node"
 )
 
 // database checks the configured database, which must be the gateway's if one is running.
@@ -156,7 +156,7 @@ func (d *doctor) unusedDataDir(ctx context.Context, pool *pgxpool.Pool) {
 	if _, err := os.Stat(client.LocalAccessFile(d.DataDir)); !errors.Is(err, fs.ErrNotExist) {
 		return
 	}
-	observer := node.Recovery{Pool: pool, Now: time.Now, Node: func() uuid.UUID { return uuid.Nil }}
+	observer := detection.Recovery{Pool: pool, Now: time.Now, Node: func() uuid.UUID { return uuid.Nil }}
 	if history, err := observer.Report(ctx, nil); err != nil {
 		d.Fail("data folder", "try again", "%v", err)
 	} else if len(history.Others) > 0 {

@@ -7,15 +7,15 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -8,15 +8,15 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/internal/server/recovery"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/restore/recovery"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // restore names the partners that must resend after a restore, the originals that are withheld, and the periods for which
@@ -25,7 +25,7 @@ func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 	const check = "restore"
 	var clock gateway.Clock
 	measured := clock.Measure(ctx, pool)
-	keeper := &recovery.Keeper{Recovery: node.Recovery{Pool: pool, Now: clock.Now, Node: func() uuid.UUID { return uuid.Nil }}}
+	keeper := &recovery.Keeper{Recovery: detection.Recovery{Pool: pool, Now: clock.Now, Node: func() uuid.UUID { return uuid.Nil }}}
 	items, listed := queue.New(&backend.Services{
 		Accounts: &accounts.Store{Pool: pool}, Subscriptions: outbox.Subscriptions{Pool: pool}, Restores: keeper,
 	}).Items(ctx, queue.Scope{Kinds: queue.RestoreKinds})

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/internal/projection/inventory"
+	"github.com/edigw/edigw/internal/retention/inventory"
 	"github.com/edigw/edigw/internal/server"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 func TestASubscriptionThatMissesPartnersIsReported(t *testing.T) {

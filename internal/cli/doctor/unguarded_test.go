@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

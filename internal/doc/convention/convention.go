@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // MeteringPoint is the LOC qualifier (UNTDID 3227, reporting location) under which utilities name a meter.

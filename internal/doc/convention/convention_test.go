@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // storedInvoice returns a BDEW invoice of 1 January as the releases stored it.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 

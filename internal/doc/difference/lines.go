@@ -3,7 +3,7 @@ package difference
 import (
 	"slices"
 
-	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/doc/compare"
 )
 
 // lineChange is a change with its place. content identifies it apart from that place.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/iban"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 )

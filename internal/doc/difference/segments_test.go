@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/doc/compare"
 )
 
 const invoice = "BGM+380+RE-@+9'DTM+137:20261127:102'DTM+13:20270110:102'FTX+AAI+++Note'RFF+ON:PO-1'NAD+SU+95::9++Acme'FII+RB+DE89370400440532013000'" +

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edigw/edigw/compare"
+	"github.com/edigw/edigw/internal/doc/compare"
 )
 
 // The facets of a Field that are not those of a segment.

@@ -15,9 +15,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docread"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // budget grants everything, and records what is held.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Style sets the options of json.Encoder.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Types of payment term (UNTDID 4279).

@@ -9,8 +9,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Discount is a cash discount. The zero value means that there is none.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Input is everything that the calculation depends on.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Package complete tests the due dates of whole documents in every format.

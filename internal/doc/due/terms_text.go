@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Payment terms in words are read only if the whole text matches, because any other word may change the date.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/en16931"
 	"github.com/edigw/edigw/internal/format/xmldoc"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // parse returns the interchange and the only message of an XML payload.

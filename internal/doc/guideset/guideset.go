@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"sync"
 
-	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // MaxSize is the size of the largest guide, in bytes.

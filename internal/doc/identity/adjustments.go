@@ -3,8 +3,8 @@ package identity
 import (
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // hasBillableAdjustment reports whether a line has an allowance or charge that counts, or that only the invoice's total has

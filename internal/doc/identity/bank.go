@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/iban"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // DomesticAccount is an account number that is unique only within its bank.

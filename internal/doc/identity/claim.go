@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Claim is the description that a document gives of one party, for comparison with master data.

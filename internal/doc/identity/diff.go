@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/compare"
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // field names a fact: its path in the JSON form of a document, its EN 16931 business term, and its display name.

@@ -8,10 +8,10 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/iban"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Facts holds the values by which a document is compared. It does not retain the document.

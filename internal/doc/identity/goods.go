@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // This file compares what two documents are about: their orders, items and amounts.

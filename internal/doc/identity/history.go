@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // History is what other documents show about the suppliers of two documents. The zero value shows nothing.

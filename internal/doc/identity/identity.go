@@ -11,10 +11,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/compare"
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Verdict is the relation between two documents.

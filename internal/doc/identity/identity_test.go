@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // randomInvoice draws each value from a few, so that pairs agree and differ in every combination.

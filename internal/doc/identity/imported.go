@@ -1,9 +1,9 @@
 package identity
 
 import (
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // AnyIssuer is the issuer of the resemblance key that every imported number has.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestAdviceResemblesANumberThatRelease08ImportedAsASN(t *testing.T) {

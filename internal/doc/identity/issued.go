@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Issued returns the document's date in ISO 8601, with the time of day if it states one, or "".

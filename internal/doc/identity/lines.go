@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/edigw/edigw/compare"
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // line is a line item. Its value is the net amount in an invoice, and the quantity in other documents.

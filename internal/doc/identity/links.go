@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Thousands of suppliers may use one invoice number. So that the database can leave most of their invoices out, each is stored

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // linkableInvoice is like randomInvoice, with more ways in which two invoices can have one value in common.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // minIdentifier is the length from which equal identifiers show that two parties are the same, whatever their

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/format/readers"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/compare"
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func (p *pair) suspicion() Suspicion {

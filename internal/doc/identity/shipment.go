@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxRespelledNotes bounds the delivery notes of an advice that are also looked up with other leading zeros.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/notation"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // statement separates the values of a document from its declarations, which say only how it was sent: the specification

@@ -1,6 +1,6 @@
 package identity
 
-import "github.com/edigw/edigw/documents"
+import "github.com/edigw/edigw/internal/store/documents"
 
 // SameSupplier reports whether two documents of one partner have the same issuer. known is false if they state nothing
 // that can be compared.

@@ -3,8 +3,8 @@ package identity
 import (
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Two suppliers may use one number, but a sender may also correct any party, or name it differently in a second format.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/xmldoc"
 )

@@ -11,13 +11,13 @@ import (
 	"testing"
 	"text/template"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/inspect"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/journal"
 )
 
 // values fills the sample of a type: the template testdata/NAME.tmpl, or NAME-RELEASE.tmpl.

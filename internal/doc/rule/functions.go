@@ -16,8 +16,8 @@ import (
 	"cel.dev/cel-go/common/types/traits"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // functions declares what expressions can call in addition to CEL's standard functions.

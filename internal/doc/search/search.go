@@ -66,7 +66,7 @@ func (t Term) Matches(number string, amount model.Number) bool {
 		amount.Valid() && slices.Contains(t.Amounts, amount.Decimal().Abs().String())
 }
 
-// Binder replaces each ? in sql with a parameter of the query that is being built, as columns.Search does.
+// Binder replaces each ? in sql with a parameter of the query that is being built, as pgbulk.Search does.
 type Binder interface {
 	Bind(sql string, args ...any) string
 }

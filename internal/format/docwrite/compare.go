@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/format/draft"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // difference is a value that the input and the document that was read back do not share.

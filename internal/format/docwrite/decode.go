@@ -11,8 +11,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/format/draft"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (

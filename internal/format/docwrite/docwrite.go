@@ -13,13 +13,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/guideset"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/draft"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/segments"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // format is a value of a partner's send.format setting.

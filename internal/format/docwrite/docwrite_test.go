@@ -13,8 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/format/docwrite"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (

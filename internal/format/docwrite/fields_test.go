@@ -13,8 +13,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/format/docwrite"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // provenance lists the fields that describe the message a document was received in. Only they may be left out silently.

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/doc/rule"
 	"github.com/edigw/edigw/internal/format/draft"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/segments"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // selectGuide finds the partner's guide for the document, and adopts its version.

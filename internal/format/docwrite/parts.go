@@ -5,8 +5,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/format/draft"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // partSum adds up the lots or schedules of a line.

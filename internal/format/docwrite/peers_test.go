@@ -15,8 +15,8 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/format/docwrite"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // StAEDI and pydifact must parse the examples and random documents and find their text unchanged, and phive must accept

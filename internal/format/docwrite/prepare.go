@@ -7,10 +7,10 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/draft"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // checkServerFields rejects fields that the gateway derives if they contradict the document. Ignoring them would send

@@ -11,11 +11,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/docwrite"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The documents are read and compared here without the code that Write uses to check itself.

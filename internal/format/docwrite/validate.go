@@ -9,10 +9,10 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // validate checks what must hold before a message can be composed: required fields, the form of dates and codes, and

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/internal/format/draft"
 	"github.com/edigw/edigw/internal/format/xmldoc"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/x12"
 )
 

@@ -11,12 +11,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/compare"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/inspect"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
 	"github.com/edigw/edigw/internal/testkit/maptest"

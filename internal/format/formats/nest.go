@@ -3,11 +3,11 @@ package formats
 import (
 	"encoding/json"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/guide"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxNestedSegments bounds the messages that are nested, because a document's detail is always read whole.

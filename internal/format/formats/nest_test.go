@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/structure"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestGenericMessagesAreNestedByTheirTable(t *testing.T) {

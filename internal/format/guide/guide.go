@@ -11,11 +11,11 @@ import (
 	"maps"
 	"regexp"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/doc/guideset"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/doc/rule"
-	"github.com/edigw/edigw/structure"
 )
 
 // The syntaxes of messages, in addition to edi.SyntaxXML.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 //go:embed page.html

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/doc/guideset"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/doc/rule"
-	"github.com/edigw/edigw/structure"
 )
 
 // Parse compiles a guide file. If it has mistakes, Parse returns them in the order of their lines, and no guide.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/rule"
-	"github.com/edigw/edigw/structure"
 )
 
 // This file finds the requirements that no message can match. Every message would pass them, so they are mistakes.

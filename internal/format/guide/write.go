@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/rule"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/structure"
 )
 
 // Complete writes the guide's values into m, a message that was composed from d: constant segments, constant and

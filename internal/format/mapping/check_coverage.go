@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // checkCoverage reports essential values that are missing and values that no field took, so that a partner's unusual

@@ -1,9 +1,9 @@
 package mapping
 
 import (
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // Handler maps one message type to a Document.

@@ -1,8 +1,8 @@
 package mapping
 
 import (
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // The codes of UNTDID 1001 and 1225 under which a document is stored if the partner's settings give its own code a role.

@@ -1,9 +1,9 @@
 package mapping
 
 import (
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // Issuer returns the party that numbers the document: the first party in one of the roles that has an identifier,

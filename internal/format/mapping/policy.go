@@ -1,8 +1,8 @@
 package mapping
 
 import (
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/model"
 )
 

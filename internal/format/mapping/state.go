@@ -3,10 +3,10 @@ package mapping
 import (
 	"fmt"
 
-	"github.com/edigw/edigw/documents/checks"
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // MaxFindings limits the errors that are listed for one message, and separately its notes and warnings.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/testkit/twin"
 )
 

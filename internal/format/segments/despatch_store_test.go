@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/format/segments"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // PostgreSQL parses the encoded lines, so the round trip needs a database.

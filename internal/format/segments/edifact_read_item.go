@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // lin reads LIN.

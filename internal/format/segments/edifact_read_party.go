@@ -3,8 +3,8 @@ package segments
 import (
 	"strings"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/mapping"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/testkit/manual"
 )

@@ -3,9 +3,9 @@ package segments
 import (
 	"slices"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // summaryCharges holds the qualifiers of UNTDID 5025 that name a charge, with its code in UNTDID 7161.

@@ -1,8 +1,8 @@
 package segments
 
 import (
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 func (m *invoic) openLine(s *segment) {

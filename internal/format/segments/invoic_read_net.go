@@ -3,9 +3,9 @@ package segments
 import (
 	"slices"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // netQualifiers are those under which some guides state the net amount of a line, while others state an amount with

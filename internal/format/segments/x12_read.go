@@ -3,10 +3,10 @@ package segments
 import (
 	"fmt"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // numberX12 sets the document's number from element e of the segment that opens it.

@@ -3,8 +3,8 @@ package segments
 import (
 	"strconv"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // This file reads the dates and references that the headers of X12 invoices and orders share.

@@ -3,8 +3,8 @@ package segments
 import (
 	"slices"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 )
 
 // fob reads FOB: 01 who pays, 02 and 03 up to where, 04 and 05 an Incoterm, 06 and 07

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/mapping"
 )
 

@@ -1,5 +1,5 @@
 // Package ubl reads UBL 2.1 invoices, credit notes, despatch advices, orders, order changes and order responses. The
-// writer is package documents/ubl.
+// writer is package internal/format/docwrite/ubl.
 package ubl
 
 import (

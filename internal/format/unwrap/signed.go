@@ -9,9 +9,9 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/edigw/edigw/cms"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/unwrap/filekind"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // FormatSigned is the Value of the findings about a CMS SignedData: a .p7m file, or opaque S/MIME.

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/bench/invoic"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/xmldoc"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // BenchmarkReadAndMap measures splitting, scanning and mapping a UBL invoice with 20 lines.

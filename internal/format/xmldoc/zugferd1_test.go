@@ -5,9 +5,9 @@ import (
 	"os"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/xmldoc"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestZUGFeRD1IsMappedLikeCII(t *testing.T) {

@@ -117,7 +117,7 @@ func checkNoXMLValueIsLost(t *testing.T, inputs []string, mutations int) {
 func TestNoXMLValueIsLost(t *testing.T) {
 	t.Parallel()
 	var names []string
-	for _, dir := range []string{"documents/testdata/xml", "documents/ubl/testdata", "internal/doc/en16931/testdata", "internal/format/xmldoc/testdata"} {
+	for _, dir := range []string{"internal/store/documents/testdata/xml", "internal/format/docwrite/ubl/testdata", "internal/doc/en16931/testdata", "internal/format/xmldoc/testdata"} {
 		more, _ := filepath.Glob(testkit.Root(t, dir) + "/*.xml") // the pattern is valid
 		names = append(names, more...)
 	}

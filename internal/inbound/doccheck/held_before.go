@@ -5,17 +5,17 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
 )
 
 // heldLookup finds the copies of messages that were held before, on their own or in a drifted interchange.
 type heldLookup struct {
 	found                     []func(posting.HeldCopy)
-	partners, digests, copies columns.Column
+	partners, digests, copies pgbulk.Column
 }
 
 // mayChangeDocument reports whether the message could end or reissue a document without a review.
@@ -40,7 +40,7 @@ func (l *heldLookup) queue(b *pgx.Batch) {
 	if len(l.found) == 0 {
 		return
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		select k.place, found.*
 		from unnest((select $1::text[]), (select $2::bytea[]), (select $3::bytea[]))
 			with ordinality as k (partner_id, content, copy, place)

@@ -7,12 +7,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
-	"github.com/edigw/edigw/internal/platform/pgtx"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // This file gathers what a partner has sent before: its suppliers, the documents of each, and its control references. Each
@@ -171,14 +171,14 @@ func queueHeldFor(b *pgx.Batch, messages []*message, found func(x *message, orig
 	if len(messages) == 0 {
 		return
 	}
-	var partners, numbers, keys, suppliers columns.Column
+	var partners, numbers, keys, suppliers pgbulk.Column
 	for _, x := range messages {
 		partners.Text(x.Owner.ID)
 		numbers.Text(x.profile.Number)
 		keys.Bytes(x.key[:])
 		suppliers.Text(x.profile.SupplierName)
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		select k.place, h.original_id
 		from unnest((select $1::text[]), (select $2::text[]), (select $3::bytea[]), (select $4::text[]))
 			with ordinality as k (partner_id, number, stored_key, supplier, place)

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // An imported document is only a set of digests, so it cannot be compared. A message that has its exact key is

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // A message from a previous gateway's file is never imported under its stored key, which would absorb any content. Its

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Releases up to 0.9 purged a stored key before its documents. Such a document is still found by its number, and gets a

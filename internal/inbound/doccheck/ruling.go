@@ -11,10 +11,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Ruling is an operator's decision to post the messages of one interchange.
@@ -77,7 +77,7 @@ func (u *Ruling) replacesHeld() bool { return u.releases() && u.Replace }
 
 // ReadShown reads the documents with which the review compares the held messages, whose indexes are sorted.
 // The alert itself lists only the first of them, but is the only record of what an earlier release has held.
-func (u *Ruling) ReadShown(ctx context.Context, q months.Querier, messages []int) error {
+func (u *Ruling) ReadShown(ctx context.Context, q pgpartition.Querier, messages []int) error {
 	a := u.Alert
 	key, variant := dedup.Ref{Partner: a.Partner, ID: a.MessageID}, [32]byte(a.Digests[0])
 	u.shown = map[int]uuid.UUID{}

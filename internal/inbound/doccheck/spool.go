@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/inbound/admission"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // readAhead is how much of the file is read at once during a sequential pass.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The fingerprint of an invoice only finds its possible twins, and package billing compares them. Bills are built from

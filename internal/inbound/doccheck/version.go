@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/platform/stableid"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // A version ID identifies a posted document by what it says, so that it is the same when the document returns after a

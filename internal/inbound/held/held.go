@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Payload describes the stored bytes of one variant of a key.

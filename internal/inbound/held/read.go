@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // Found is a stored description. It includes the messages of a payload that has only a few.

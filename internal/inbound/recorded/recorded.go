@@ -11,8 +11,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/platform/header"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/protocol/header"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // ErrDiverges means that receiving a delivery again would not have its recorded outcome, so nothing was stored. It may

@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Retention is how long a refusal is stored after its first request, unless the work queue counts it.

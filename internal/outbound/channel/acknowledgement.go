@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/header"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/header"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/platform/httppool"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/secrecy"
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
 )
 
 // Limits on a response, in bytes.
@@ -46,7 +46,7 @@ func Exchange(client *http.Client, r *http.Request) (_ *Response, err error) {
 		direct = *client
 	}
 	direct.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	ctx, left := wire.Left(r.Context())
+	ctx, left := httpbody.Left(r.Context())
 	r = r.WithContext(ctx)
 	if r.Body, err = r.GetBody(); err != nil {
 		return nil, fmt.Errorf("compose message: %w", err)

@@ -3,8 +3,8 @@ package channel
 import (
 	"errors"
 
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Cause is the reason why an AS2 or AS4 attempt ended without a confirmation.
@@ -62,7 +62,7 @@ func (f Failure) cause() Cause {
 		return ResponseLost
 	case f.Response == nil:
 		return NotAccepted
-	case wire.Taken(f.Response.Status):
+	case httpbody.Taken(f.Response.Status):
 		return ResponseLost
 	case RejectsRequest(f.Response.Status):
 		return RequestRejected

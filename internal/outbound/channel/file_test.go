@@ -13,10 +13,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/lease"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/platform/lease"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/targets"
 )
 
 var content = strings.Repeat("UNH+1+ORDERS:D:96A:UN'", 5000)

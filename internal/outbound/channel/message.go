@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/header"
 	"github.com/edigw/edigw/internal/platform/secrecy"
+	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -49,7 +49,7 @@ func IsWebPage(body []byte) bool { return webPage.Match(body) }
 func Inconclusive(err error) error { return fmt.Errorf("%w: %w", outbox.ErrInconclusive, err) }
 
 // RejectsRequest reports whether an HTTP status rejects the content of a request. The other 4xx statuses can follow
-// processing (see wire.Taken), or concern the address, the credentials or the moment, so that the same request can
+// processing (see httpbody.Taken), or concern the address, the credentials or the moment, so that the same request can
 // succeed later (RFC 9110 §15.5, RFC 6585 §4).
 func RejectsRequest(status int) bool {
 	return status/100 == 4 &&

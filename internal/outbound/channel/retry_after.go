@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // RetryAfter returns err with the delay that a response's Retry-After field asks for, as seconds or as a date (RFC 9110

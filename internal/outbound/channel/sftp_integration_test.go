@@ -14,10 +14,10 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/crypto/ssh"
 
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/sshd"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/transport/source/sftp"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

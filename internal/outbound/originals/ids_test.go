@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // The second database represents one that was restored without a receipt log.

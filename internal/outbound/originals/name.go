@@ -8,9 +8,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/internal/platform/header"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/header"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // maxLabel keeps a name well within the limit of file systems.

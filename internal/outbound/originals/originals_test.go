@@ -15,9 +15,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/platform/stableid"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/testkit"
-	"github.com/edigw/edigw/outbox"
 )
 
 // expect delivers, and compares the files with pairs of a name without its ID, and the content.

@@ -17,8 +17,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/outbox"
 )
 
 // draft is an interchange before it is written.

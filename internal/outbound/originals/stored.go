@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/unwrap"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // stored is a buffered interchange. The buffer has the rest of its file too, unless that is large.

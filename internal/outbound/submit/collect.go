@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"fmt"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxPartSize is the size of the largest submission that shares an interchange with others, in bytes.

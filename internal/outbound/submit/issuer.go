@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // checkIssuer returns an error if a document would leave for one organisation in the name of another, be that in its SBDH or

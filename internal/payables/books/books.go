@@ -13,8 +13,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // MaxAge is how long a read of the ERP can justify a release.
@@ -133,7 +133,7 @@ const wantRead = `update books set wanted_at = greatest(wanted_at, $2) where des
 
 // WantRead is like QueueRead, but does nothing while the books are being updated. The caller may hold locks that the update
 // needs, and has to ask again.
-func WantRead(ctx context.Context, q months.Querier, destination string, after time.Time) error {
+func WantRead(ctx context.Context, q pgpartition.Querier, destination string, after time.Time) error {
 	if _, err := q.Exec(ctx, wantRead+` and destination in (select destination from books where destination = $1 for update skip locked)`,
 		destination, after); err != nil {
 		return fmt.Errorf("ask for a read of the books of %s: %w", destination, err)
@@ -149,7 +149,7 @@ func QueueRefresh(b *pgx.Batch, destination string, after time.Time) {
 
 // Reserve keeps other processes from starting a read until the given time. It reports false if one has reserved the books
 // since b was read.
-func (b *Books) Reserve(ctx context.Context, q months.Querier, until time.Time) (bool, error) {
+func (b *Books) Reserve(ctx context.Context, q pgpartition.Querier, until time.Time) (bool, error) {
 	until = until.Truncate(time.Microsecond)
 	tag, err := q.Exec(ctx, `update books set idle_at = $3 where destination = $1 and coalesce(idle_at = $2, true)`,
 		b.Destination, b.IdleAt, until)
@@ -161,7 +161,7 @@ func (b *Books) Reserve(ctx context.Context, q months.Querier, until time.Time) 
 }
 
 // ReportProgress publishes the number of rows that a load has read. q must not be the transaction of the load.
-func ReportProgress(ctx context.Context, q months.Querier, destination, organisation string, rows int, now time.Time) error {
+func ReportProgress(ctx context.Context, q pgpartition.Querier, destination, organisation string, rows int, now time.Time) error {
 	_, err := q.Exec(ctx, `
 		insert into books (destination, organisation_id, loaded_rows, loading_at) values ($1, $2, $3, $4)
 		on conflict (destination) do update set loaded_rows = $3, loading_at = $4`, destination, organisation, rows, now)

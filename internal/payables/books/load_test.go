@@ -16,7 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/format/ledgerfile"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 func update(t testing.TB, pool *pgxpool.Pool, do func(*Update) error) error {

@@ -12,8 +12,8 @@ import (
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // maxRespelled is the number of a vendor's latest orders among which another spelling of a number is sought.
@@ -178,7 +178,7 @@ func (b *Books) Claimants(ctx context.Context, q pgrows.Querier, numbers []strin
 
 // ClaimOrders notes that a received document may get assignments to orders. It returns the documents for which that has
 // been noted before.
-func (b *Books) ClaimOrders(ctx context.Context, q months.Querier, document uuid.UUID, numbers []string) ([]uuid.UUID, error) {
+func (b *Books) ClaimOrders(ctx context.Context, q pgpartition.Querier, document uuid.UUID, numbers []string) ([]uuid.UUID, error) {
 	ids, err := pgrows.All(ctx, q, pgx.RowTo[uuid.UUID], `
 		with claimed as (
 			insert into books_watch (document_id, key, organisation_id) select $2, unnest($1::int8[]), $3 on conflict do nothing)

@@ -11,14 +11,14 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/debt"
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // stored is a row of books_record.
@@ -223,7 +223,7 @@ func (q *Query) answer(candidates []*stored) Result {
 
 // QueueWatch records the keys of queries, so that Update.Watchers returns their invoices when an answer may have changed.
 func QueueWatch(b *pgx.Batch, queries []Query) {
-	var document, key, organisation columns.Column
+	var document, key, organisation pgbulk.Column
 	for _, q := range queries {
 		for _, k := range q.keys() {
 			document.UUID(q.Document)
@@ -232,14 +232,14 @@ func QueueWatch(b *pgx.Batch, queries []Query) {
 		}
 	}
 	if key.Rows() > 0 {
-		columns.Queue(b, `
+		pgbulk.Queue(b, `
 			insert into books_watch (document_id, key, organisation_id)
 			select unnest($1::uuid[]), unnest($2::int8[]), unnest($3::text[]) on conflict do nothing`, &document, &key, &organisation)
 	}
 }
 
 // Forget ends the watch of purged documents. Their entries then count like any other.
-func Forget(ctx context.Context, tx months.Querier, documents []uuid.UUID) error {
+func Forget(ctx context.Context, tx pgpartition.Querier, documents []uuid.UUID) error {
 	if _, err := tx.Exec(ctx, `
 		with ended as (delete from books_watch where document_id = any ($1) returning key)
 		update books_record set document_id = null where document_id = any ($1)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // maxTouched is the number of changed keys beyond which every watching invoice counts as concerned.

@@ -3,7 +3,7 @@ package buyer
 import (
 	"testing"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 

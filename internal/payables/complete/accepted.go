@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Accepted says which doubts about an invoice its release has settled.

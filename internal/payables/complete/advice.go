@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // CompleteAdvice loads the input for a stored despatch advice and calls [Advice].

@@ -9,7 +9,7 @@ import (
 
 func TestDisplayedAmountsOfAReleasedInvoiceAddUp(t *testing.T) {
 	t.Parallel()
-	for _, s := range append(samplesIn(t, "testdata"), samplesIn(t, "../../../documents/testdata/industry")...) {
+	for _, s := range append(samplesIn(t, "testdata"), samplesIn(t, "../../store/documents/testdata/industry")...) {
 		if len(blocks(s.registered())) > 0 {
 			continue
 		}

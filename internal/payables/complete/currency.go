@@ -5,10 +5,10 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const unknownCurrency = "XXX"

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/due"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Instalment is a part of the amount due with its own due date.

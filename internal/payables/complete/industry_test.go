@@ -31,7 +31,7 @@ func TestIndustryInvoicesAreReleasedAndCompleted(t *testing.T) {
 		{"18-enasarco.xml", "1135.00", nil, nil},
 		{"19-negative-credit-note.xml", "1220.00", nil, []string{"CreditNoteTypeCode>381<"}},
 	} {
-		text, err := os.ReadFile("../../../documents/testdata/industry/" + c.file)
+		text, err := os.ReadFile("../../store/documents/testdata/industry/" + c.file)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -63,7 +63,7 @@ func TestIndustryInvoicesAreReleasedAndCompleted(t *testing.T) {
 
 func TestEnergyReversalIsACredit(t *testing.T) {
 	r := webtest.New(t)
-	text, err := os.ReadFile("../../../documents/testdata/industry/13-energy-dates.edi")
+	text, err := os.ReadFile("../../store/documents/testdata/industry/13-energy-dates.edi")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const schemeGLN = "0088"

@@ -15,13 +15,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/payables/suppliers"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/partners"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"github.com/edigw/edigw/documents/roles"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/partners"
 )
 

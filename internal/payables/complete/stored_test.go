@@ -17,7 +17,7 @@ import (
 // Another profile takes the place of a release that did not know the BDEW conventions.
 func TestInvoiceStoredWithUTCDaysIsCompletedWithGermanDays(t *testing.T) {
 	r := webtest.New(t)
-	text, err := os.ReadFile("../../../documents/testdata/industry/13-energy-dates.edi")
+	text, err := os.ReadFile("../../store/documents/testdata/industry/13-energy-dates.edi")
 	if err != nil {
 		t.Fatal(err)
 	}

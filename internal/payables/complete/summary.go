@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // calculate returns a copy of the invoice with explicit amounts. If it has no lines or too many, or only its totals add

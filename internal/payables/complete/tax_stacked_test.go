@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // stackedINVOIC returns an invoice whose lines of 1,000 each have the given TAX segments.

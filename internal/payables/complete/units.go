@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/ubl"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxUnitCode is the length of the longest unit codes.

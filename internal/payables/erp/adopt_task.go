@@ -8,7 +8,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // FormerTasks returns the target for the outbound tasks with which release 289dfa72 ran each hand-over. It passes them to

@@ -9,11 +9,11 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Advices returns the store whose hand-overs are those of despatch advices. It shares the destinations and their health.

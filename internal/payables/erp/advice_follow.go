@@ -11,10 +11,10 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 const adviceCursors projection.Cursors = "erp_advice_cursor"

@@ -1,8 +1,8 @@
 package erp
 
 import (
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/approval"
 )
 
 // This file gives a possible duplicate that a hand-over finds the dual approval of one that the payment checks find.

@@ -11,7 +11,6 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/doc/msgtype"
@@ -19,6 +18,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/erp/content"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // postingsOf returns the arguments of chain.Assign for the content of a hand-over. stored is the summary of the received

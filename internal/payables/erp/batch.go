@@ -11,13 +11,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables/payment"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -221,8 +221,8 @@ func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a
 
 // handoverRows is the parameters of the statement that stores hand-overs.
 type handoverRows struct {
-	id, destination, state, problem, since, progress, dueAt, pollAt, inputs, hasContent, content columns.Column
-	jobID, jobAt, jobFailures, fetchAt, packed, ownBlock                                         columns.Column
+	id, destination, state, problem, since, progress, dueAt, pollAt, inputs, hasContent, content pgbulk.Column
+	jobID, jobAt, jobFailures, fetchAt, packed, ownBlock                                         pgbulk.Column
 }
 
 func (r *handoverRows) add(c *change, progress []byte) {
@@ -262,7 +262,7 @@ func (r *handoverRows) add(c *change, progress []byte) {
 	}
 }
 
-func addTime(c *columns.Column, t *time.Time) {
+func addTime(c *pgbulk.Column, t *time.Time) {
 	if t == nil {
 		c.Null()
 	} else {
@@ -274,7 +274,7 @@ func (r *handoverRows) queue(b *pgx.Batch, table string) {
 	if r.id.Rows() == 0 {
 		return
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		update `+table+` h set destination = r.destination, state = r.state, problem = r.problem, since = r.since,
 			progress = r.progress, due_at = r.due_at, poll_at = r.poll_at, inputs = r.inputs,
 			content = case when r.has_content then coalesce(r.content, h.content) end,

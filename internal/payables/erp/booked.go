@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // planBooked compares an invoice that has reached the ERP with its payment status and with the ERP's entry.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestAYearDoesNotEndTheWatchOnWhichARowDepends(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/payables/payment"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 var booksMaxAgeField = adapter.Field{Name: "books_max_age", Label: "Maximum age of loaded books", Type: adapter.Duration,

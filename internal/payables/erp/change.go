@@ -8,10 +8,10 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // change is a locked hand-over with its evidence. A change of the payment status waits for the lock, so the invoice cannot

@@ -3,8 +3,8 @@ package erp
 import (
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestTheReleaseOfAnOldProcessIsNotHandedOver(t *testing.T) {

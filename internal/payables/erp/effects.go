@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/respond"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // applyEffects derives the history, events and status report that follow from the changes to a hand-over.
@@ -90,7 +90,7 @@ func (c *change) entrySteps(progressed, wasSent bool) (steps []Step) {
 	return steps
 }
 
-// event is the data of the ERP events; see outbox/schema.json.
+// event is the data of the ERP events; see internal/store/outbox/schema.json.
 type event struct {
 	Document     uuid.UUID          `json:"document_id"`
 	Key          uuid.UUID          `json:"document_key"`

@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // measure is a request that makes an entry in the ERP follow the invoice's payment status.

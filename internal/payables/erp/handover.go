@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/internal/platform/approval"
+	"github.com/edigw/edigw/internal/store/approval"
 )
 
 // State says where an invoice is on its way to the ERP.

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/lease"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/health"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // healthJob is a kind of work that shares a destination's health state.

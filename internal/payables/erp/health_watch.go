@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/internal/platform/health"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/health"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // idleProbeAfter is how long a due probe waits for a job before the connection test takes its place. It exceeds the

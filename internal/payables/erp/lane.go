@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/platform/lease"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/lease"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // recordTimeout bounds the recording of results, which continues during a shutdown.

@@ -5,17 +5,17 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // QueueChange implements payment.Store.Changed. Because the hand-over is created with the release, a new destination gets
 // no earlier invoices. A rejected invoice gets one too, because it may have been delivered before a restore. So does one
 // that must not stay in the ERP's books, even without a destination.
 func QueueChange(b *pgx.Batch, changes []payment.Change) {
-	var partner, organisation, document, key, progress, decided, selectors, booked columns.Column
+	var partner, organisation, document, key, progress, decided, selectors, booked pgbulk.Column
 	for _, x := range changes {
 		partner.Text(x.Partner)
 		organisation.Text(x.Organisation)
@@ -31,7 +31,7 @@ func QueueChange(b *pgx.Batch, changes []payment.Change) {
 		}
 		decided.Bool(x.Status != payment.Blocked)
 	}
-	columns.Queue(b, queueChangeSQL, &partner, &organisation, &document, &key, &progress, &decided, &selectors, &booked)
+	pgbulk.Queue(b, queueChangeSQL, &partner, &organisation, &document, &key, &progress, &decided, &selectors, &booked)
 }
 
 // hasUnwantedEntry reports whether the ERP has paid an invoice that is not released, or has booked one that has since been

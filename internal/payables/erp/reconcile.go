@@ -14,9 +14,9 @@ import (
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/books"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 const reconcilePage = 500

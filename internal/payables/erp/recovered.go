@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // PartnersRecovered records that some partners have nothing to resend after the restore at the given time. Their later

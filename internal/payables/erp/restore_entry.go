@@ -8,9 +8,9 @@ import (
 	"context"
 	"errors"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // canRestore reports whether the hand-over is withdrawn from an ERP that can bring its entry back.

@@ -11,13 +11,13 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/matching"
-	"github.com/edigw/edigw/internal/platform/health"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/health"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -148,7 +148,7 @@ func Unfinished(ctx context.Context, q pgrows.Querier, documents []uuid.UUID) ([
 }
 
 // Forget deletes the hand-overs of a partner's purged documents. tx is the transaction that deletes them.
-func Forget(ctx context.Context, tx months.Querier, partner string, ids []uuid.UUID) error {
+func Forget(ctx context.Context, tx pgpartition.Querier, partner string, ids []uuid.UUID) error {
 	if _, err := tx.Exec(ctx, `
 		with advices as (delete from erp_advice where partner_id = $1 and document_id = any ($2))
 		delete from erp_handover where partner_id = $1 and document_id = any ($2)`, partner, ids); err != nil {

@@ -15,17 +15,17 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/inbound/held"
-	"github.com/edigw/edigw/internal/platform/paymentchecks"
-	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/paymentchecks"
+	"github.com/edigw/edigw/internal/store/stagekey"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -153,7 +153,7 @@ func IndexLatest(ctx context.Context, g *gateway.Gateway) error {
 // unread returns the payloads without a description whose delivery or alert has at least the given ID. The indexes that it
 // uses have no entry for an ordinary delivery.
 func unread(ctx context.Context, pool *pgxpool.Pool, since uuid.UUID) ([]payload, error) {
-	list, err := columns.Page(ctx, pool, `
+	list, err := pgbulk.Page(ctx, pool, `
 		select u.*, v.* from (
 			select * from (
 				select d.* from unnest('{partly,rejected,dead,quarantined}'::text[]) as o (name), lateral (

@@ -9,12 +9,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/payment"
-	"github.com/edigw/edigw/internal/platform/paymentchecks"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/paymentchecks"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -137,7 +137,7 @@ func withIDs(ids []uuid.UUID, history bool) (*Filter, idRange) {
 
 // readPosted is posted without regard to earlier versions. Each source is written so that one index fits.
 func (s Store) readPosted(ctx context.Context, f *Filter, r idRange) ([]*Invoice, error) {
-	var q columns.Search
+	var q pgbulk.Search
 	within := q.Bind(`document_id >= ? and document_id < ?`, r.first, r.before)
 	limit := q.Bind(` limit ?`, r.limit)
 	const all = `select * from document where octet_length(partner_id) > 0 and `
@@ -172,7 +172,7 @@ func (s Store) readPosted(ctx context.Context, f *Filter, r idRange) ([]*Invoice
 	if f.history {
 		history = historyColumns
 	}
-	return columns.Page(ctx, s.Pool, `select `+postedColumns+history+` from (`+source+`)`+postedJoins, q.Args, scanPosted)
+	return pgbulk.Page(ctx, s.Pool, `select `+postedColumns+history+` from (`+source+`)`+postedJoins, q.Args, scanPosted)
 }
 
 // Of returns those of the documents that are invoices.

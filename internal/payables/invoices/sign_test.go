@@ -6,7 +6,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestAmountsHaveTheSignOfTheirBooking(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"cmp"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The statuses; docs/erp/reference/invoices.md defines them.

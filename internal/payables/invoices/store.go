@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/search"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Store reads invoices with their statuses.
@@ -183,7 +183,7 @@ func (s Store) Get(ctx context.Context, id uuid.UUID) (*Invoice, error) {
 	if err != nil || posted[id] != nil {
 		return posted[id], err
 	}
-	var q columns.Search
+	var q pgbulk.Search
 	list, err := s.readUnposted(ctx, &q, q.Bind(`select * from invoice_unposted where invoice_id = ?`, id))
 	if err != nil || len(list) == 0 || !s.hasStatus(list[0]) {
 		return nil, err

@@ -9,9 +9,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 const sameVariant = `partner_id = u.partner_id and message_id = u.message_id and payload_sha256 = u.payload_sha256`
@@ -94,7 +94,7 @@ func (s Store) unposted(ctx context.Context, f *Filter, r idRange) ([]*Invoice, 
 	case Blocked, Released, Booked, Paid:
 		return nil, nil
 	}
-	var q columns.Search
+	var q pgbulk.Search
 	table := `invoice_unposted`
 	switch {
 	case f.Original != uuid.Nil:
@@ -120,13 +120,13 @@ func (s Store) unposted(ctx context.Context, f *Filter, r idRange) ([]*Invoice, 
 }
 
 // readUnposted leaves the status empty for a row that is not listed.
-func (s Store) readUnposted(ctx context.Context, q *columns.Search, rows string) ([]*Invoice, error) {
+func (s Store) readUnposted(ctx context.Context, q *pgbulk.Search, rows string) ([]*Invoice, error) {
 	sql := `select u.invoice_id, u.partner_id, u.message_id, u.header, coalesce(v.state, 0), m.fate, a.alert_id,
 			coalesce(a.state = 'awaiting_approval', false),
 			coalesce(suspicion ->> 'text', a.headline, ''), ` + isListed + `, ` + originalsColumn + `, ` + hasLaterVersion + `,
 			` + versionOfColumn + `
 		from (` + rows + `)` + unpostedSource
-	list, err := columns.Page(ctx, s.Pool, sql, q.Args, func(row pgx.CollectableRow) (*Invoice, error) {
+	list, err := pgbulk.Page(ctx, s.Pool, sql, q.Args, func(row pgx.CollectableRow) (*Invoice, error) {
 		var i Invoice
 		var listed bool
 		f := &i.Facts

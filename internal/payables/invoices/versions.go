@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/payables/erp"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // maxVersions limits how far the links between the versions of an invoice are followed.
@@ -153,7 +153,7 @@ func (s Store) reviewedVersions(ctx context.Context, list []*Invoice) (map[uuid.
 			ids = append(ids, e.ID.String())
 		}
 	}
-	var q columns.Search
+	var q pgbulk.Search
 	found, err := s.readUnposted(ctx, &q, q.Bind(`
 		select numbered.* from unnest(?::text[], ?::text[]) as k (partner, number), lateral (select * from invoice_unposted
 			where number = k.number and number <> '' and partner_id || '' = k.partner offset 0) as numbered

@@ -8,10 +8,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // During a rolling upgrade, release 289dfa72 moves the same cursors and overwrites verdicts by its own rules. A row of
@@ -31,7 +31,7 @@ func queueCursors(b *pgx.Batch, places map[string]outbox.Place) {
 	if len(places) == 0 {
 		return
 	}
-	var partner, xid, event columns.Column
+	var partner, xid, event pgbulk.Column
 	for id, p := range places {
 		partner.Text(id)
 		xid.Text(strconv.FormatUint(p.XID, 10))
@@ -41,7 +41,7 @@ func queueCursors(b *pgx.Batch, places map[string]outbox.Place) {
 		and (c.xid, c.event_id) > (excluded.xid, excluded.event_id)
 		and (c.cited_from is distinct from '00000000-0000-0000-0000-000000000000'
 			or (c.checked_xid, c.checked_event_id) < (excluded.xid, excluded.event_id))`
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		insert into match_cursor as c (partner_id, xid, event_id, checked_xid, checked_event_id, written_xid, marker_id)
 		select partner, place::xid8, event, place::xid8, event, pg_current_xact_id()::xid, (select restore_marker_id())
 		from unnest($1::text[], $2::text[], $3::uuid[]) as k (partner, place, event)

@@ -12,13 +12,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/buyer"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (
@@ -243,8 +243,8 @@ func scanRef(row pgx.CollectableRow) (r documents.Ref, err error) {
 // store writes the summaries of the documents that cite another. A stored summary changes only with the document's
 // state, or with chain.Version.
 func (b *batch) store(ctx context.Context, docs []summary) error {
-	var cited struct{ partner, id, class, number columns.Column }
-	var row struct{ partner, id, class, number, message, lineCount, summary, lines columns.Column }
+	var cited struct{ partner, id, class, number pgbulk.Column }
+	var row struct{ partner, id, class, number, message, lineCount, summary, lines pgbulk.Column }
 	routes := map[citation]bool{}
 	for _, d := range docs {
 		references := d.References()
@@ -290,11 +290,11 @@ func (b *batch) store(ctx context.Context, docs []summary) error {
 		return nil
 	}
 	var writes pgx.Batch
-	columns.Queue(&writes, `
+	pgbulk.Queue(&writes, `
 		insert into match_reference (partner_id, document_id, class, number)
 		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::text[]), unnest($4::text[])
 		on conflict do nothing`, &cited.partner, &cited.id, &cited.class, &cited.number)
-	columns.Queue(&writes, `
+	pgbulk.Queue(&writes, `
 		insert into match_document (partner_id, document_id, class, number, outbound_id, line_count, summary, lines)
 		select unnest($1::text[]), unnest($2::uuid[]), unnest($3::text[]), unnest($4::text[]), unnest($5::uuid[]),
 			unnest($6::int[]), unnest($7::jsonb[]), unnest($8::text[])::json

@@ -3,7 +3,7 @@ package matching
 import (
 	"context"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // Reading many lines takes as long as comparing them, so it is also done between two attempts of a transaction.

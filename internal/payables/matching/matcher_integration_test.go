@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/payables/matching/chain"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/outbox"
 )
 
 func TestEveryOrderOfArrivalGivesTheSameChain(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/test/eventschema"
 )

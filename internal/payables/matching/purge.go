@@ -6,13 +6,13 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
 )
 
 // Forget deletes what matching has stored about a partner's purged documents. tx is the transaction that deletes them.
 // The findings of the remaining documents are kept, and their orders are no longer compared by quantity. The
 // number and supplier of an order are kept, so that it cannot be billed again, and so are its unbilled lines.
-func Forget(ctx context.Context, tx months.Querier, partner string, ids []uuid.UUID) error {
+func Forget(ctx context.Context, tx pgpartition.Querier, partner string, ids []uuid.UUID) error {
 	if err := waitForLock(ctx, tx, partner); err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ const rememberOrder = `class = 'purged_order', outbound_id = null, line_count = 
 	summary = jsonb_build_object('id', document_id, 'number', summary -> 'number', 'seller', ` + sellerColumn + `)`
 
 // ForgetSent is like Forget for the documents of purged outbound messages.
-func ForgetSent(ctx context.Context, tx months.Querier, partner string, messages []uuid.UUID) error {
+func ForgetSent(ctx context.Context, tx pgpartition.Querier, partner string, messages []uuid.UUID) error {
 	if err := waitForLock(ctx, tx, partner); err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func ForgetSent(ctx context.Context, tx months.Querier, partner string, messages
 	return Forget(ctx, tx, partner, ids)
 }
 
-func waitForLock(ctx context.Context, tx months.Querier, partner string) error {
+func waitForLock(ctx context.Context, tx pgpartition.Querier, partner string) error {
 	if _, err := tx.Exec(ctx, `select pg_advisory_xact_lock(`+purgeLock+`), pg_advisory_xact_lock(`+lockKey+`)`, partner); err != nil {
 		return fmt.Errorf("lock the order links of partner %s: %w", partner, err)
 	}

@@ -9,12 +9,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -41,7 +41,7 @@ func RememberAdvices(ctx context.Context, tx pgx.Tx, refs documents.Refs) error 
 		if len(headers) == 0 {
 			continue
 		}
-		var partner, document, key, date, seller columns.Column
+		var partner, document, key, date, seller pgbulk.Column
 		for i := range headers {
 			d := &headers[i]
 			summary := chain.Summarise(&d.Document)
@@ -61,7 +61,7 @@ func RememberAdvices(ctx context.Context, tx pgx.Tx, refs documents.Refs) error 
 			}
 		}
 		var writes pgx.Batch
-		columns.Queue(&writes, `
+		pgbulk.Queue(&writes, `
 			insert into match_purged (class, partner_id, document_id, number, issue_date, seller)
 			select 'despatch', * from unnest($1::text[], $2::uuid[], $3::text[], $4::text[], $5::jsonb[]) on conflict do nothing`,
 			&partner, &document, &key, &date, &seller)

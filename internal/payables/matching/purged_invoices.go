@@ -8,8 +8,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // RememberInvoices records the unknown orders of the invoices that tx is about to purge. It precedes Forget.

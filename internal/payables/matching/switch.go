@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // While a partner's payment checks are off, its cursor stays where it is. Once they are on, its events are read from there.

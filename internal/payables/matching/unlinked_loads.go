@@ -5,9 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // needsLoads reports whether only the despatch advices of u's order can show what was despatched for it.

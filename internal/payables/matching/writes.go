@@ -6,15 +6,15 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // linkWrites collects the results of comparisons, so that each table is written with one statement.
 type linkWrites struct {
-	links   struct{ partner, number, document, order, state, findings, totals, incomplete, verdict, reason, home columns.Column }
+	links   struct{ partner, number, document, order, state, findings, totals, incomplete, verdict, reason, home pgbulk.Column }
 	removed pgx.Batch // links are seldom removed
 	changed documents.Refs
 	events  []outbox.Event
@@ -58,7 +58,7 @@ func (w *linkWrites) remove(l storedLink) {
 func (b *batch) flush(ctx context.Context, w *linkWrites) error {
 	writes := &w.removed
 	if row := &w.links; row.document.Rows() > 0 {
-		columns.Queue(writes, `
+		pgbulk.Queue(writes, `
 			insert into match_link (partner_id, order_number, document_id, order_id, state, findings, totals, incomplete, verdict, reason, home)
 			select unnest($1::text[]), unnest($2::text[]), unnest($3::uuid[]), unnest($4::uuid[]), unnest($5::text[]),
 				unnest($6::jsonb[]), unnest($7::jsonb[]), unnest($8::boolean[]), unnest($9::text[]), unnest($10::text[]), unnest($11::text[])

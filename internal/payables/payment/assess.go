@@ -11,14 +11,14 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/payables/buyer"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -250,7 +250,7 @@ func (a *assessment) update(ctx context.Context, x *Payment) error {
 	return nil
 }
 
-// event is the data of the payment events; see outbox/schema.json.
+// event is the data of the payment events; see internal/store/outbox/schema.json.
 type event struct {
 	Document     uuid.UUID `json:"document_id"`
 	Key          uuid.UUID `json:"document_key"`

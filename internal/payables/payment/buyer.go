@@ -11,9 +11,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/payables/buyer"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -101,12 +101,12 @@ func queueLegalEntities(b *pgx.Batch, list []*Payment) {
 	if len(list) == 0 {
 		return
 	}
-	var document, entity columns.Column
+	var document, entity pgbulk.Column
 	for _, x := range list {
 		document.UUID(x.Document)
 		entity.TextOrNull(x.LegalEntity)
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		update payment set legal_entity = k.entity from unnest($1::uuid[], $2::text[]) as k (id, entity)
 		where document_id = k.id`, &document, &entity)
 }

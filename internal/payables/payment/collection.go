@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // collectedMeans names the payment means (UNTDID 4461) with which the supplier gets its money without

@@ -7,9 +7,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/checks"
 	"github.com/edigw/edigw/internal/doc/billing"
+	"github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // duplicateState is the part of an assessment that gatherDuplicates reads. Its maps are keyed by document.

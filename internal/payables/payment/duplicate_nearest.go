@@ -7,8 +7,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/internal/doc/billing"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
 // probe asks for the bills that share a key with a document.
@@ -98,13 +98,13 @@ func queueScans(b *pgx.Batch, sql string, scans []*keyScan) {
 	if len(scans) == 0 {
 		return
 	}
-	var key, from, limit columns.Column
+	var key, from, limit pgbulk.Column
 	for _, s := range scans {
 		key.Int8(s.key)
 		from.UUID(s.from)
 		limit.Int4(int32(s.limit))
 	}
-	columns.Queue(b, sql, &key, &from, &limit).Query(func(rows pgx.Rows) error {
+	pgbulk.Queue(b, sql, &key, &from, &limit).Query(func(rows pgx.Rows) error {
 		var place int
 		var ids []byte
 		_, err := pgx.ForEachRow(rows, []any{&place, &ids}, func() error {

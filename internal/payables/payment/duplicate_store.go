@@ -9,14 +9,14 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/convention"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -58,7 +58,7 @@ type storedBills map[uuid.UUID]*storedBill
 // read adds the bills of those documents that have one.
 func (s storedBills) read(ctx context.Context, tx pgx.Tx, ids []uuid.UUID) error {
 	missing := map[uuid.UUID]bool{}
-	var wanted columns.Column
+	var wanted pgbulk.Column
 	for _, id := range ids {
 		if s[id] == nil && !missing[id] {
 			missing[id] = true
@@ -69,7 +69,7 @@ func (s storedBills) read(ctx context.Context, tx pgx.Tx, ids []uuid.UUID) error
 		return nil
 	}
 	var b pgx.Batch
-	columns.Queue(&b, `
+	pgbulk.Queue(&b, `
 		select b.* from unnest($1::uuid[]) as id cross join lateral (
 			select `+billColumns+` from payment_bill where `+pgrows.Seek("document_id", "id")+`) as b`, &wanted,
 	).Query(func(rows pgx.Rows) error {
@@ -172,7 +172,7 @@ func buildBills(ctx context.Context, q pgrows.Querier, recent *documents.Recent,
 }
 
 func insertBills(ctx context.Context, tx pgx.Tx, list []*storedBill) error {
-	var document, partner, organisation, supplier, aliases, released, bill, key, keyOf columns.Column
+	var document, partner, organisation, supplier, aliases, released, bill, key, keyOf pgbulk.Column
 	for _, b := range list {
 		document.UUID(b.document)
 		partner.Text(b.partner)
@@ -187,7 +187,7 @@ func insertBills(ctx context.Context, tx pgx.Tx, list []*storedBill) error {
 		}
 	}
 	var writes pgx.Batch
-	columns.Queue(&writes, `
+	pgbulk.Queue(&writes, `
 		with bills as (
 			insert into payment_bill (`+billColumns+`)
 			select id, partner, organisation, supplier, array(select jsonb_array_elements_text(aliases)), released, bill

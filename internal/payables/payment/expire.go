@@ -9,12 +9,12 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/internal/platform/expiry"
-	"github.com/edigw/edigw/internal/platform/paymentchecks"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection/lost"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/expiry"
+	"github.com/edigw/edigw/internal/store/paymentchecks"
 )
 
 // Deleting evidence must not release an invoice. Each deletion therefore advances a horizon in the same transaction, and
@@ -70,7 +70,7 @@ func ExpireBills(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Count
 	for _, id := range slices.Compact(slices.Sorted(maps.Values(s.Organisations))) {
 		writes.Queue(`select pg_advisory_xact_lock(`+lockKey+`)`, id)
 	}
-	var key, keyOf, ids columns.Column
+	var key, keyOf, ids pgbulk.Column
 	for _, b := range bills {
 		ids.UUID(b.document)
 		for _, k := range b.Keys(b.organisation, b.supplier) {
@@ -83,10 +83,10 @@ func ExpireBills(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Count
 				b.partner, issued.Format(time.DateOnly))
 		}
 	}
-	columns.Queue(&writes, `
+	pgbulk.Queue(&writes, `
 		delete from payment_bill_key where (bill_key, document_id) in (select unnest($1::int8[]), unnest($2::uuid[]))`, &key, &keyOf)
 	var counts []expiry.Count
-	columns.Queue(&writes, `
+	pgbulk.Queue(&writes, `
 		with expired as (delete from payment_bill t where document_id = any ($1::uuid[]) returning partner_id, pg_column_size(t.*) as bytes)
 		select partner_id, count(*), sum(bytes)::int8 from expired group by 1`, &ids,
 	).Query(func(rows pgx.Rows) (err error) {

@@ -3,7 +3,7 @@ package payment
 import (
 	"slices"
 
-	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 )
 

@@ -3,7 +3,7 @@ package payment
 import (
 	"slices"
 
-	"github.com/edigw/edigw/internal/platform/rollback"
+	"github.com/edigw/edigw/internal/postgres/rollback"
 )
 
 // This file keeps the reasons of a later release in force after a rollback. Only an operator can overrule them.

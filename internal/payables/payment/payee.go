@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/suppliers"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/debt"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestAReleaseIsMatchedByFacts(t *testing.T) {

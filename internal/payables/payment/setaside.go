@@ -9,9 +9,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // OpenSetAside returns the documents that any job has set aside and that need an operator, oldest first.

@@ -9,8 +9,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/platform/approval"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/approval"
 )
 
 // This file applies a release to the supplier's other invoices. Each of them gets a decision of its own, so it stays

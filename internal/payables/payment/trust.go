@@ -9,13 +9,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/payables/buyer"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -127,8 +127,8 @@ type knowledge struct {
 	usedAt      map[int64]time.Time // the earliest among a digest's rows
 	flagged     []int64             // unknown digests that the gateway recorded from an invoice with the finding new-bank-account
 
-	learned           []int64        // not yet stored
-	partner, document columns.Column // parallel to learned
+	learned           []int64       // not yet stored
+	partner, document pgbulk.Column // parallel to learned
 }
 
 // readKnowledge looks up digests. accounts are those among them that judgePayee will see.
@@ -210,7 +210,7 @@ func (k *knowledge) learn(partner string, by uuid.UUID, digests []int64) {
 
 func (k *knowledge) queueLearned(b *pgx.Batch) {
 	if len(k.learned) > 0 {
-		columns.Queue(b, `
+		pgbulk.Queue(b, `
 			insert into payment_trust (partner_id, document_id, digest)
 			select * from unnest($1::text[], $2::uuid[], $3::int8[]) on conflict do nothing`, &k.partner, &k.document, k.learned)
 	}

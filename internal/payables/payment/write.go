@@ -7,8 +7,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // statusColumns are the columns that an assessment writes, and statusValues reads them from the result of statusArrays.
@@ -20,8 +20,8 @@ const (
 )
 
 func statusArrays(list []*Payment) []any {
-	var status, since, reasons, released, attention, decision, proposal, hasBill, vendor, depends, wake columns.Column
-	addDecision := func(c *columns.Column, d *Decision) {
+	var status, since, reasons, released, attention, decision, proposal, hasBill, vendor, depends, wake pgbulk.Column
+	addDecision := func(c *pgbulk.Column, d *Decision) {
 		if d == nil {
 			c.Null()
 		} else {
@@ -70,7 +70,7 @@ func queueInserts(b *pgx.Batch, list []*Payment, places map[uuid.UUID]outbox.Pla
 	if len(list) == 0 {
 		return
 	}
-	var partner, document, key, number, supplier, currency, amount, received, due, xid, event columns.Column
+	var partner, document, key, number, supplier, currency, amount, received, due, xid, event pgbulk.Column
 	for _, p := range list {
 		partner.Text(p.Partner)
 		document.UUID(p.Document)
@@ -103,7 +103,7 @@ func queueInserts(b *pgx.Batch, list []*Payment, places map[uuid.UUID]outbox.Pla
 	if places != nil { // a decided status must fail on a conflict, because its event would be written anyway
 		sql += ` on conflict (partner_id, document_id) do update set xid = excluded.xid where payment.status = 'pending'`
 	}
-	columns.Queue(b, sql, args...)
+	pgbulk.Queue(b, sql, args...)
 }
 
 // queueUpdates writes the statuses of distinct stored invoices.
@@ -111,11 +111,11 @@ func queueUpdates(b *pgx.Batch, list []*Payment) {
 	if len(list) == 0 {
 		return
 	}
-	var document columns.Column
+	var document pgbulk.Column
 	for _, p := range list {
 		document.UUID(p.Document)
 	}
-	columns.Queue(b, `
+	pgbulk.Queue(b, `
 		update payment set (`+statusColumns+`) = (k.`+strings.ReplaceAll(statusColumns, ", ", ", k.")+`),
 			due = false, xid = null, event_id = null, earlier = `+earlierStatuses+`
 		from (select `+statusValues+`, unnest($12::uuid[])) as k (`+statusColumns+`, id)

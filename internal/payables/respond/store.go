@@ -9,9 +9,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/paymentchecks"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/paymentchecks"
 )
 
 // isChecked is the SQL condition that the partner of a row has payment checks on. The responses of the others rest.
@@ -144,7 +144,7 @@ func (s *Responder) drop(ctx context.Context, r *Response) error {
 }
 
 // Forget deletes the responses to a partner's purged documents. tx is the transaction that deletes them.
-func Forget(ctx context.Context, tx months.Querier, partner string, ids []uuid.UUID) error {
+func Forget(ctx context.Context, tx pgpartition.Querier, partner string, ids []uuid.UUID) error {
 	if _, err := tx.Exec(ctx, `delete from supplier_response where partner_id = $1 and document_id = any ($2)`, partner, ids); err != nil {
 		return fmt.Errorf("purge the responses to partner %s: %w", partner, err)
 	}

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // applicationResponse is a Peppol Invoice Response (transaction T111, version 3).

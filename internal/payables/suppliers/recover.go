@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // Delta is the part of a register that has changed after some revision. The receipt log stores it.

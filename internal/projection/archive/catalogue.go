@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // entry is the row of a pack.
@@ -81,7 +81,7 @@ func (a *Archive) withKey(ctx context.Context, partner, id string) ([]entry, err
 }
 
 // HasMessage reports whether the archive has an original of a message.
-func HasMessage(ctx context.Context, q months.Querier, partner, messageID string) (found bool, err error) {
+func HasMessage(ctx context.Context, q pgpartition.Querier, partner, messageID string) (found bool, err error) {
 	if err := q.QueryRow(ctx, `select count(*) > 0 from archive_pack where keys @> array[$1::bigint] and not expired`,
 		keyOf(partner, messageID)).Scan(&found); err != nil {
 		return false, fmt.Errorf("look for message %s in the archive: %w", messageID, err)
@@ -90,7 +90,7 @@ func HasMessage(ctx context.Context, q months.Querier, partner, messageID string
 }
 
 // Partners returns the partners that have packs. It reads one index entry for each.
-func Partners(ctx context.Context, q months.Querier) ([]string, error) {
+func Partners(ctx context.Context, q pgpartition.Querier) ([]string, error) {
 	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
 		with recursive p (id) as (
 			select min(partner_id) from archive_pack

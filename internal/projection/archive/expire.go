@@ -8,11 +8,11 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/platform/objects"
-	"github.com/edigw/edigw/months"
+	"github.com/edigw/edigw/internal/postgres/pgpartition"
 )
 
 // heldKeys returns a partner's messages under legal hold, and their hashes.
-func heldKeys(ctx context.Context, q months.Querier, partner string) (messages []string, keys []int64, err error) {
+func heldKeys(ctx context.Context, q pgpartition.Querier, partner string) (messages []string, keys []int64, err error) {
 	messages, err = dedup.LegallyHeld(ctx, q, partner)
 	keys = []int64{}
 	for _, id := range messages {
@@ -23,14 +23,14 @@ func heldKeys(ctx context.Context, q months.Querier, partner string) (messages [
 
 // Expiry counts the originals whose period has ended.
 type Expiry struct {
-	Deleted months.Has
-	Held    months.Has // in a pack under legal hold
-	Locked  months.Has // in a pack whose object lock lasts longer
+	Deleted pgpartition.Has
+	Held    pgpartition.Has // in a pack under legal hold
+	Locked  pgpartition.Has // in a pack whose object lock lasts longer
 }
 
 // Expire counts a partner's packs whose newest original has expired. If mark is set, it marks those that may be deleted
 // for DeleteExpired; q must then be a transaction that excludes new legal holds.
-func Expire(ctx context.Context, q months.Querier, p Policy, mark bool) (e Expiry, err error) {
+func Expire(ctx context.Context, q pgpartition.Querier, p Policy, mark bool) (e Expiry, err error) {
 	_, keys, err := heldKeys(ctx, q, p.Partner)
 	if err != nil {
 		return e, err

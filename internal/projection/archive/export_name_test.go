@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestExportedOriginalsAreNamedBySupplierNumberAndFormat(t *testing.T) {

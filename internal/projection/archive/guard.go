@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/platform/expiry"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/store/expiry"
 	"github.com/edigw/edigw/partners"
 )
 

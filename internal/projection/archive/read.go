@@ -13,7 +13,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // original returns the archived copy of a payload or outbound message. The error is journal.ErrPurged if there is none.

@@ -15,9 +15,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/platform/objects"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // packObject matches the name of a pack's ZIP file or manifest, and captures the name and the start of its digest.

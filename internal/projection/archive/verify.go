@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/internal/store/health"
 	"github.com/edigw/edigw/partners"
 )
 

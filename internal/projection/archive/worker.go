@@ -11,9 +11,9 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/platform/health"
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/store/health"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/conversion"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 // rig has one conversion, whose pass returns more and err.
@@ -75,7 +75,7 @@ func (r *rig) expect(when string, runs ...bool) {
 // checkpoint starts and stops a gateway's checkpoints in dir.
 func (r *rig) checkpoint(dir string) {
 	r.t.Helper()
-	m, err := node.Open(r.t.Context(), node.Options{Dir: dir, Conn: r.pool.Config().ConnConfig, Log: slog.New(slog.DiscardHandler),
+	m, err := detection.Open(r.t.Context(), detection.Options{Dir: dir, Conn: r.pool.Config().ConnConfig, Log: slog.New(slog.DiscardHandler),
 		Numbers: func() []journal.Lease { return nil }, Stands: func(bool) {}, NewID: uuid.New})
 	if err == nil {
 		err = m.Close(r.t.Context())

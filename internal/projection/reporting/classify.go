@@ -7,11 +7,11 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
-	"github.com/edigw/edigw/documents/checks"
+	"github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Category says what was prevented for an invoice.

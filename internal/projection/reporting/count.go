@@ -9,13 +9,13 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/columns"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
-	"github.com/edigw/edigw/internal/platform/pgrows"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Measure names what a [Figure] counts.
@@ -54,7 +54,7 @@ func (c counts) plus(k countKey, n int64, amount decimal.Decimal) {
 // count reads the figures of the deliveries and invoices in the spans, which lie within one hour. copies lists the
 // duplicates that are not retries.
 func count(ctx context.Context, tx pgx.Tx, within spans, copies []journal.Interchange) (counts, error) {
-	c, b := counts{}, columns.AsWritten()
+	c, b := counts{}, pgbulk.AsWritten()
 	unposted := make([][]journal.Interchange, len(within))
 	for i, span := range within {
 		span.QueueCounts(b, c.plusDeliveries)
@@ -97,7 +97,7 @@ func (c counts) moveHeld(ctx context.Context, tx pgx.Tx, unposted []journal.Inte
 		payloads[i].Ref = dedup.Ref{Partner: d.Partner, ID: d.MessageID}
 		copy(payloads[i].SHA256[:], d.SHA256)
 	}
-	b := columns.AsWritten()
+	b := pgbulk.AsWritten()
 	dedup.QueueHeld(b, payloads, func(p dedup.Asked) {
 		c.plus(countKey{p.Partner, Delivery, dedup.Accepted.String()}, -1, decimal.Zero)
 		c.plus(countKey{p.Partner, Delivery, dedup.Quarantined.String()}, 1, decimal.Zero)

@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/inbound/held"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // countScans counts the interchanges that the gateway parses from now on.

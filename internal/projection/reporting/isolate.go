@@ -9,10 +9,10 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // storeIsolating calls store, which counts a period within one hour and stores its figures. Only if that fails does it
@@ -67,7 +67,7 @@ func (a *Aggregator) isolate(ctx context.Context, guard *projection.Guard, from,
 
 // countedIn lists the deliveries and invoices in a span.
 func (a *Aggregator) countedIn(ctx context.Context, span journal.IDRange) (list []projection.Document, err error) {
-	b := columns.AsWritten()
+	b := pgbulk.AsWritten()
 	span.QueueDeliveries(b, func(partner string, id uuid.UUID) {
 		list = append(list, projection.Document{Subject: projection.Delivery, Partner: partner, ID: id})
 	})

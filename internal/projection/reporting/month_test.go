@@ -14,9 +14,9 @@ import (
 
 	diff "github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // tally is the script's own account. It shares nothing with the product's classification.

@@ -9,9 +9,9 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/posting"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // eachDecision passes the recorded decisions on the variant's messages to visit, in order.

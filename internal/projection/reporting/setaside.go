@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Job is the name of the projection.

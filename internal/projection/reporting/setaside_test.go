@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/reporting"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 func (s *site) complete() bool {

@@ -10,10 +10,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/internal/platform/pgrows"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Day is the length of a day in UTC.
@@ -120,7 +120,7 @@ func (s Store) Prevented(ctx context.Context, f Filter, unit string) ([]Row, err
 // Entries returns the invoices behind the report, latest first. category may be empty. If after is not nil, the list
 // continues behind its At, Key, Category and Owner.
 func (s Store) Entries(ctx context.Context, f Filter, category Category, after *Entry, limit int) ([]Entry, error) {
-	var q columns.Search
+	var q pgbulk.Search
 	q.If(true, `prevented_at >= ? and prevented_at < ?`, f.From, f.To)
 	q.Is("sent_by", f.Partner)
 	q.Is(currencyOrNone, f.Currency)

@@ -13,9 +13,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // fault is the action for one point. It skips the first pass arrivals and then runs left times.

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/edigw/edigw/embeddedpg"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 )
 
 // FillDatabase fills an empty database with install, which takes minutes, or from the dump of an earlier call with the same

@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/suppliers"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Fault is what happens to one delivery.

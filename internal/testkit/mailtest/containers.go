@@ -17,7 +17,7 @@ import (
 	"sync"
 	"unicode/utf16"
 
-	"github.com/edigw/edigw/cms"
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // Member is a file in a container.

@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/edigw/edigw/documents/roles"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/x12"
@@ -107,9 +107,9 @@ func (m Mapper) Single(t testing.TB, text []byte) (*model.Document, []*edi.Error
 	return all[0].Doc, all[0].Errs
 }
 
-// SamplePath returns the path of a file or pattern in documents/testdata, which the tests of many packages share.
+// SamplePath returns the path of a file or pattern in internal/store/documents/testdata, which the tests of many packages share.
 func SamplePath(t testing.TB, name string) string {
-	return filepath.Join(testkit.Root(t, "documents/testdata"), name)
+	return filepath.Join(testkit.Root(t, "internal/store/documents/testdata"), name)
 }
 
 // Sample returns the content of the file at SamplePath.

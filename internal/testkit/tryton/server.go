@@ -21,7 +21,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/erptest"
-	"github.com/edigw/edigw/pgtest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
 const (

@@ -16,8 +16,8 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/outbox"
 )
 
 // Supplier is a partner that has opted in to orders. Each has an organisation of its own, so that documents are not

@@ -21,16 +21,13 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/compare"
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/habits"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/payables"
@@ -39,17 +36,20 @@ import (
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/respond"
 	"github.com/edigw/edigw/internal/payables/suppliers"
+	"github.com/edigw/edigw/internal/projection/baselines"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 	"github.com/edigw/edigw/internal/testkit/apicheck"
 	"github.com/edigw/edigw/internal/testkit/erptest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/transport/source"
 	sourcestore "github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/journal"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/outbox"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/pgtest"
-	"github.com/edigw/edigw/purge"
-	"github.com/edigw/edigw/receiptlog"
 )
 
 // interchangeDate is read once, so that an interchange that is built again after midnight has the same bytes.
@@ -72,7 +72,7 @@ func someExpiries(context.Context, time.Time) ([]outbox.Expiry, error) {
 
 // recovery has one message noted that does not stand, acknowledged while the database
 // stood later than it does.
-func (r *Rig) recovery() node.Recovery {
+func (r *Rig) recovery() detection.Recovery {
 	r.T.Helper()
 	at := time.Date(2026, 11, 28, 10, 0, 0, 0, time.UTC)
 	l := &receiptlog.Log{Dir: r.T.TempDir(), Days: 14, Cap: 1 << 20, Log: slog.New(slog.DiscardHandler)}
@@ -89,7 +89,7 @@ func (r *Rig) recovery() node.Recovery {
 		at.Add(time.Hour), at.Add(-time.Hour), at.Add(time.Minute)); err != nil {
 		r.T.Fatal(err)
 	}
-	return node.Recovery{Pool: r.Pool, Dir: l.Dir, Node: func() uuid.UUID { return uuid.Nil }, Now: func() time.Time { return at.Add(24 * time.Hour) }}
+	return detection.Recovery{Pool: r.Pool, Dir: l.Dir, Node: func() uuid.UUID { return uuid.Nil }, Now: func() time.Time { return at.Add(24 * time.Hour) }}
 }
 
 // Rig is a database with the services of the API and a gateway that fills it. The caller sets Handler.
@@ -233,8 +233,8 @@ func New(t *testing.T) *Rig {
 		ReplayArchive:   func(context.Context, accounts.Identity, string) error { return nil },
 
 		Recover: r.recovery().Report,
-		Habits:  habits.Store{Pool: r.Pool}, DismissGap: func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change {
-			return habits.Dismiss(p, id, person, reason, time.Now(), uuid.Must(uuid.NewV7()))
+		Habits:  baselines.Store{Pool: r.Pool}, DismissGap: func(p *partners.Partner, id uuid.UUID, person, reason string) outbox.Change {
+			return baselines.Dismiss(p, id, person, reason, time.Now(), uuid.Must(uuid.NewV7()))
 		},
 		ConsoleURL: func() string { return "http://example.com" }, Client: func(r *http.Request) string { return netip.MustParseAddrPort(r.RemoteAddr).Addr().String() },
 		Names:   func(string) compare.Names { return compare.Names{} },

@@ -12,8 +12,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/platform/filetimes"
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/platform/lease"
+	"github.com/edigw/edigw/internal/protocol/filetimes"
 )
 
 // claimedFile is a file that this run has claimed.

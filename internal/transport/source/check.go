@@ -7,7 +7,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/edigw/edigw/internal/platform/rabbitmq"
+	"github.com/edigw/edigw/internal/protocol/rabbitmq"
 )
 
 // checker is a Connector that can test its settings.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/platform/pgtx"
-	"github.com/edigw/edigw/lease"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/platform/lease"
+	"github.com/edigw/edigw/internal/postgres/pgtx"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

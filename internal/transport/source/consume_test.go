@@ -20,9 +20,9 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/outbox"
 )
 
 var acme = source.Spec{Partner: "acme"}

@@ -3,8 +3,8 @@ package source
 import (
 	"errors"
 
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // CheckEgress returns a *SpecError if the egress policy visibly forbids an address of a completed spec. Host names are

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
 )
 
 // Host holds the parts of a gateway process that all its sources share.

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/format/unwrap/email"
-	"github.com/edigw/edigw/internal/platform/oauth"
+	"github.com/edigw/edigw/internal/protocol/oauth"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source/imap"
 	"github.com/edigw/edigw/internal/transport/source/mailauth"
-	"github.com/edigw/edigw/outbox"
 )
 
 const (

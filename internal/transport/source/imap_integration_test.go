@@ -18,6 +18,7 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/testkit/dovecot"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/testkit/pdftest"
@@ -25,7 +26,6 @@ import (
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/internal/transport/source/imap"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/targets"
 )
 
 const billing = "Acme <billing@acme.example>"

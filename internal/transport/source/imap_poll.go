@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/transport/source/imap"
 	"github.com/edigw/edigw/internal/transport/source/mailauth"
-	"github.com/edigw/edigw/lease"
 )
 
 // ReasonDownloadFailed is the reason for an email of which the server delivers only the start.

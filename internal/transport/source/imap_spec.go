@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source/mailauth"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
 )
 
 // IMAPSpec configures a source that polls a folder of a mailbox.

@@ -12,9 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/edigw/edigw/internal/platform/kafka"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/protocol/kafka"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // kafkaConnector is the connector for a Kafka topic.

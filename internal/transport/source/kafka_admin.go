@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/edigw/edigw/internal/platform/kafka"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/kafka"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // adminTimeout bounds a query for metadata or offsets.

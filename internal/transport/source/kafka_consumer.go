@@ -11,9 +11,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/edigw/edigw/internal/platform/kafka"
 	"github.com/edigw/edigw/internal/platform/periodic"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/kafka"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/edigw/edigw/internal/platform/kafka"
+	"github.com/edigw/edigw/internal/protocol/kafka"
 )
 
 // A partition's position is the offset below which every record has been received or reported as missing. The

@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // KafkaSpec configures a source that consumes an Apache Kafka topic. It has the connection settings of a Kafka

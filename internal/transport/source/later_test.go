@@ -3,9 +3,9 @@ package source_test
 import (
 	"testing"
 
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/outbox"
 )
 
 func TestAnEditKeepsTheSettingsOfALaterRelease(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/format/unwrap/email"
-	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
 // Reasons for which an email is kept for an operator, in addition to those of other records.

@@ -9,8 +9,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/edigw/edigw/internal/platform/rabbitmq"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/protocol/rabbitmq"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // rabbit is the connector for a RabbitMQ queue.

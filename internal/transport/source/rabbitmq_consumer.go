@@ -11,7 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/edigw/edigw/internal/platform/periodic"
-	"github.com/edigw/edigw/internal/platform/rabbitmq"
+	"github.com/edigw/edigw/internal/protocol/rabbitmq"
 )
 
 const (

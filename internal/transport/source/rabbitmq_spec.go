@@ -3,8 +3,8 @@ package source
 import (
 	"strings"
 
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // RabbitMQSpec configures a source that consumes a RabbitMQ queue. All its queues must exist.

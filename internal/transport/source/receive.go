@@ -15,10 +15,10 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/httpin"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/refusals"
+	"github.com/edigw/edigw/internal/transport/httpin"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/platform/periodic"
-	"github.com/edigw/edigw/lease"
 )
 
 const (

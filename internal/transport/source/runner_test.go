@@ -12,11 +12,11 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/platform/lease"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/internal/transport/source/store"
-	"github.com/edigw/edigw/lease"
-	"github.com/edigw/edigw/outbox"
 )
 
 // peer stands for the broker or server of every source that a test runs.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/dropfolder"
 	"github.com/edigw/edigw/internal/transport/source/sftp"
-	"github.com/edigw/edigw/outbox"
 )
 
 // sftpConnector polls a directory on an SFTP server.

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source/sftp"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
 )
 
 // SFTPSpec configures a source that polls a directory on an SFTP server. Relative paths start at the account's login

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Spec is the configuration of a source: where records come from and which partner they belong to.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/transport/source"
-	"github.com/edigw/edigw/targets"
 )
 
 func TestInvalidSpecNamesTheSetting(t *testing.T) {

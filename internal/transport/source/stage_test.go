@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/store/stagekey"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
 	"github.com/edigw/edigw/internal/transport/source"
 )

@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Blocks holds the type-specific settings of a source. Exactly one field is set.

@@ -18,8 +18,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/embeddedpg"
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
+	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/testkit/tryton"
 )
 

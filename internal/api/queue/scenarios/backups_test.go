@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/internal/platform/backupstate"
+	"github.com/edigw/edigw/internal/restore/backupstate"
 )
 
 // withBackups gives the gateways a data directory for the record of scheduled backups. It returns a function that records a

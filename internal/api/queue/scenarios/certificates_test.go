@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 func TestTheRiskOfAnExpiryRisesAsItNears(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // cpuOf returns the CPU time that this process and the rig's database connections spend on do.

@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/inbound/refusals"
-	"github.com/edigw/edigw/journal"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 const day = 24 * time.Hour

@@ -3,11 +3,11 @@ package postingtest
 import (
 	"slices"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // summaries holds what the fast path knows about a document.

@@ -17,7 +17,7 @@ import (
 	"github.com/emersion/go-message"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/entity"
+	"github.com/edigw/edigw/internal/protocol/mimeentity"
 )
 
 // Limits on one message. No transfer encoding expands its input, so the attachments fit in MaxBytes too.
@@ -135,7 +135,7 @@ func (w *walker) part(h fields, body io.Reader, depth int) error {
 	}
 	contentType, disposition := h.Get("Content-Type"), h.Get("Content-Disposition")
 	p := Part{
-		State: Damaged, Name: entity.Filename(disposition, contentType),
+		State: Damaged, Name: mimeentity.Filename(disposition, contentType),
 		MediaType: mediaType(contentType), ContentID: strings.Trim(h.Get("Content-Id"), "<> \t"), Message: w.current, Level: w.level,
 	}
 	p.Body = p.Name == "" && mediaType(disposition) != "attachment" && slices.Contains(bodyTypes, p.MediaType)
@@ -145,7 +145,7 @@ func (w *walker) part(h fields, body io.Reader, depth int) error {
 		w.found = append(w.found, p)
 		return nil
 	case strings.HasPrefix(p.MediaType, "multipart/"):
-		return w.multipart(body, entity.ParseValue(contentType).Get("boundary"), depth)
+		return w.multipart(body, mimeentity.ParseValue(contentType).Get("boundary"), depth)
 	}
 
 	// Without a Content-Type, the library leaves the character set alone.

@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/internal/projection/archive"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 func TestSentInvoiceIsArchivedBeforeItsContentIsPurged(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
-	"github.com/edigw/edigw/pgtest"
 )
 
 func TestRepeatIsConfirmedOnlyWhenTheFirstSubmissionIsDurable(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // jsonExample returns an example of the manual in which acme is the recipient, with further pairs of old and new text.

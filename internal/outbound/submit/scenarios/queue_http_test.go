@@ -16,8 +16,8 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/channel"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/targets"
 )
 
 // toServer is a real channel that is given the settings for a test server.

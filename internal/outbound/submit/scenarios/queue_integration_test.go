@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/lease"
+	"github.com/edigw/edigw/internal/platform/lease"
 )
 
 // pass shortens every delay by the time until the next one ends, or by limit. It returns that time.

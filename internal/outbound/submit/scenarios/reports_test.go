@@ -8,7 +8,7 @@ import (
 
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Each test in this file reproduces the conditions of a failure that was reported for another sender. The comment

@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/receiptlog"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 )
 
 func TestRestoreDoesNotUndoACancellation(t *testing.T) {

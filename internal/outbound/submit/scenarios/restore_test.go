@@ -12,15 +12,15 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/node"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/receiptlog"
+	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 )
 
 // backups gives a rig a receipt log, and copies and restores its outbound tables.
 type backups struct {
 	*rig
-	node.Recovery
+	detection.Recovery
 	at time.Time // of the backup
 }
 
@@ -28,7 +28,7 @@ func (r *rig) withBackups() *backups {
 	log := &receiptlog.Log{Dir: r.t.TempDir(), Days: 1, Cap: 1 << 30, Log: r.relay.Log}
 	r.check(log.Open())
 	r.t.Cleanup(func() { r.check(log.Close()) })
-	b := &backups{rig: r, Recovery: node.Recovery{Pool: r.pool, Dir: log.Dir, Own: log, Now: time.Now, Node: func() uuid.UUID { return uuid.Max }}}
+	b := &backups{rig: r, Recovery: detection.Recovery{Pool: r.pool, Dir: log.Dir, Own: log, Now: time.Now, Node: func() uuid.UUID { return uuid.Max }}}
 	r.Store.Log = b
 	return b
 }
@@ -57,7 +57,7 @@ func (b *backups) rollBack() {
 	b.eachTable(`delete from %1$s; insert into %1$s table copy_%1$s`)
 	b.restore(leased)
 	b.check(pgx.BeginFunc(context.Background(), b.pool, func(tx pgx.Tx) error {
-		b.check(node.RestoredTx(b.t.Context(), tx, b.at))
+		b.check(detection.RestoredTx(b.t.Context(), tx, b.at))
 		return outbox.ConfirmTx(b.t.Context(), tx, "operator")
 	}))
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables/matching"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 	"github.com/edigw/edigw/test/eventschema"
 )
 

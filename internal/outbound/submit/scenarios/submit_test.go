@@ -13,11 +13,11 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/inspect"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // valid requires that text has the given number of messages and no error.

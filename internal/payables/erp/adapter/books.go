@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // BooksReader is an adapter that can read the ERP's own records. Its Lookup need not search for entries that were keyed by

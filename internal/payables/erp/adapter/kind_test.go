@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/outbound/targets"
 )
 
 var example = Kind{Name: "example", Fields: []Field{

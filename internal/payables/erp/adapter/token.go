@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/internal/platform/oauth"
+	"github.com/edigw/edigw/internal/protocol/oauth"
 )
 
 // TokenFields returns the settings that [Tokens] reads.

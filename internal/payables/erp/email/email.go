@@ -15,10 +15,10 @@ import (
 
 	gomail "github.com/wneessen/go-mail"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // Kind describes the adapter.

@@ -24,9 +24,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/email"
-	"github.com/edigw/edigw/targets"
 )
 
 // server is an SMTP server that requires STARTTLS and a login.

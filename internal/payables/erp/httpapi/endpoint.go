@@ -15,12 +15,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/wire"
+	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 type endpoint struct {
@@ -147,7 +147,7 @@ func (e *endpoint) Deliver(ctx context.Context, invoice *adapter.Invoice) (adapt
 	if err != nil {
 		return adapter.Entry{}, notDone(err)
 	}
-	traced, left := wire.Left(ctx)
+	traced, left := httpbody.Left(ctx)
 	req, err := http.NewRequestWithContext(traced, http.MethodPost, e.address("url"), bytes.NewReader(invoice.UBL))
 	if err != nil {
 		return adapter.Entry{}, notDone(withoutURL(err))
@@ -185,7 +185,7 @@ func (e *endpoint) judge(r *response, ref *adapter.Ref) (adapter.Entry, error) {
 		return adapter.Entry{}, nil
 	case success:
 		return adapter.Entry{}, r.describe("; this does not confirm the invoice, so check url and accept_200")
-	case wire.Taken(r.status):
+	case httpbody.Taken(r.status):
 		return adapter.Entry{}, r.describe("")
 	case !channel.RejectsRequest(r.status), page && r.status != http.StatusRequestEntityTooLarge:
 		return adapter.Entry{}, notDone(r.describe(""))

@@ -17,11 +17,11 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/httpapi"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/httpproxy"
-	"github.com/edigw/edigw/outbox"
-	"github.com/edigw/edigw/targets"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/httpapi"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 func TestAChangeOfAnEntryMustShowInTheAnswer(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/due"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/odoo/json2"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const modelTerm = "account.payment.term"

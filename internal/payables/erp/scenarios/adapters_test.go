@@ -18,12 +18,12 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/email"
 	"github.com/edigw/edigw/internal/payables/erp/folder"
 	"github.com/edigw/edigw/internal/payables/erp/httpapi"
-	"github.com/edigw/edigw/targets"
 )
 
 // receiver is the ERP behind a real adapter. It books everything that arrives, also twice.

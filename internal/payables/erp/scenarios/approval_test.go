@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/payables/erp"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // resendAs asks for an invoice to be sent, and checks the status of the response.

@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/suppliers"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 )
 

@@ -11,12 +11,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	trytontest "github.com/edigw/edigw/internal/testkit/tryton"
-	"github.com/edigw/edigw/outbox"
 )
 
 func (r *rig) testPaymentBlock(t *testing.T) {

@@ -14,13 +14,13 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/erptest"
+	"github.com/edigw/edigw/internal/testkit/pgtest"
 	trytontest "github.com/edigw/edigw/internal/testkit/tryton"
-	"github.com/edigw/edigw/pgtest"
-	"github.com/edigw/edigw/targets"
 )
 
 const (

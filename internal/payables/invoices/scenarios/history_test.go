@@ -19,14 +19,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/cli"
-	"github.com/edigw/edigw/internal/console"
 	"github.com/edigw/edigw/internal/payables/invoices"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/erptest"
+	"github.com/edigw/edigw/web"
 )
 
 // stories gives the steps of an invoice's life, and the statuses of the rows that it must leave, in alphabetical order.
@@ -65,7 +65,7 @@ type site struct {
 
 func newSite(t *testing.T) site {
 	r := newRig(t)
-	r.Handler = console.Handler(apiserver.New(r.Services))
+	r.Handler = web.Handler(apiserver.New(r.Services))
 	server := httptest.NewServer(r.Handler)
 	t.Cleanup(server.Close)
 	r.MustExec(`insert into account_session (sha256, person, created_at, last_used_at) values (sha256('session'), 'p. admin', now(), now())`)

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/invoices"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 func (r *rig) expect(query, want string) {

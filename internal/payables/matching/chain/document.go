@@ -12,10 +12,10 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // State says whether a document is in effect. Only live documents count.

@@ -3,8 +3,8 @@ package chain
 import (
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestSubLinesAreBilledUnlessTheLineTotalExcludesThem(t *testing.T) {

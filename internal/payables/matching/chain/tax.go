@@ -3,7 +3,7 @@ package chain
 import (
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxTaxRate is the percentage that is allowed if the order states no tax. It is the highest VAT rate in the EU.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // orderChange is the class of mapped order changes. Their summaries have the class of an order; see Document.Change.

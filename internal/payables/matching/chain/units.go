@@ -8,8 +8,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // unit is a multiple of the base unit of a dimension. A unit that is not in the table, such as a carton, is a dimension

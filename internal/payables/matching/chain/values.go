@@ -7,7 +7,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // This file compares values where lines cannot be compared. A line whose item is known but whose unit does not convert

@@ -9,10 +9,10 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // purgeRecords gives every partner a period of 30 days for documents and records, and runs the purge as if 40 days had

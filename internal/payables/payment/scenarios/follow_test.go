@@ -13,8 +13,8 @@ import (
 
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/outbox"
 )
 
 func TestAnOpenTransactionCountsAsLag(t *testing.T) {

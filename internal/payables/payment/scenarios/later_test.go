@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/internal/platform/rollback"
+	"github.com/edigw/edigw/internal/postgres/rollback"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 func TestOnlyPeopleOverruleTheReasonsOfALaterRelease(t *testing.T) {

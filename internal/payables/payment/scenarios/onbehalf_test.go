@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 const carlGLN = "9520001000034"

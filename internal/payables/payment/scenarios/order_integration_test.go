@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/orderchain"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/purge"
 )
 
 // purge lets all keys and the documents with the given numbers expire, and runs the purge. It then checks every remaining

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // After each random decision or register load, checking every blocked invoice again must change nothing.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // rewritten returns the numbers of the invoices whose rows change writes.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )

@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/payables/payment"
+	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 

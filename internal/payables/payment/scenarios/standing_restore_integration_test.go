@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 func TestALostRevocationCountsBeforeTheRecoveryAppliesIt(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/edigw/edigw/accounts"
 	"github.com/edigw/edigw/internal/doc/billing"
+	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 // expectOriginal checks which invoice a possible duplicate is shown beside.

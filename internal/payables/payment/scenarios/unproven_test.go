@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/columns"
-	"github.com/edigw/edigw/documents"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // receiveInvoice receives an INVOIC, given from the release in its UNH to the segment before UNT.
@@ -34,7 +34,7 @@ func TestAFactoredInvoiceIsNotTakenForAnInvoiceList(t *testing.T) {
 	r.expect("LIST blocked! unknown-effect", "PLAIN blocked! unknown-effect", "ORDERED blocked! unknown-effect")
 
 	var reported string
-	b := columns.AsWritten()
+	b := pgbulk.AsWritten()
 	documents.QueueInvoiceTotals(b, uuid.Nil, uuid.Max, func(total documents.InvoiceTotal) { reported += total.Amount.String() })
 	if err := r.Pool.SendBatch(t.Context(), b).Close(); err != nil || reported != "23" {
 		t.Errorf("reports count %s as owed, want 23 without the list: %v", reported, err)

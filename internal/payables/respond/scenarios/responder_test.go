@@ -20,8 +20,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/text/encoding/charmap"
 
-	"github.com/edigw/edigw/accounts"
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/invoicequeue"
@@ -32,9 +30,11 @@ import (
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/respond"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/receiptlog"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	"github.com/edigw/edigw/internal/testkit/webtest"
-	"github.com/edigw/edigw/receiptlog"
 )
 
 // interchangeDate is read once, so that an interchange that is built again after midnight has the same bytes.
@@ -353,7 +353,7 @@ func TestAResponseThatCannotBeSentIsInTheQueueUntilTheSettingsAllowIt(t *testing
 
 func TestACIIInvoiceGetsAnInvoiceResponse(t *testing.T) {
 	r := newRig(t, notify)
-	text, err := os.ReadFile("../../../../documents/testdata/xml/17-logistics-charge.xml")
+	text, err := os.ReadFile("../../../store/documents/testdata/xml/17-logistics-charge.xml")
 	r.check(err)
 	address := func(party, gln string) string {
 		return `<ram:URIUniversalCommunication><ram:URIID schemeID="0088">` + gln + `</ram:URIID></ram:URIUniversalCommunication>` + party

@@ -19,7 +19,7 @@ import (
 
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/archive"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 func sum(text string) [32]byte { return sha256.Sum256([]byte(text)) }

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/projection/inventory"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/inventory"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 // newLimitRig starts on the morning of a month's second day, so that a pack can span several days.

@@ -20,8 +20,8 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/projection/archive"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
-	"github.com/edigw/edigw/purge"
 )
 
 // allow sets the message types of acme, and its retention, which must not be empty.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/documents"
 	"github.com/edigw/edigw/internal/projection/archive"
+	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // reindex returns the sorted numbers and amounts of the invoices that will block their copies.

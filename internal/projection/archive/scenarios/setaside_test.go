@@ -6,7 +6,7 @@ import (
 
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/archive"
-	"github.com/edigw/edigw/purge"
+	"github.com/edigw/edigw/internal/retention/purge"
 )
 
 func TestThePurgeKeepsAnOriginalThatIsSetAside(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"sync"
 
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
 

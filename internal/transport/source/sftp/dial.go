@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/edigw/edigw/internal/platform/sshkey"
+	"github.com/edigw/edigw/internal/protocol/sshkey"
 )
 
 // stallTimeout is how long a server may take to complete the login, and then to send the next part of a response.

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"github.com/edigw/edigw/internal/platform/sshkey"
+	"github.com/edigw/edigw/internal/protocol/sshkey"
 )
 
 // hostKeyAlgorithms lists the accepted host key algorithms in order of preference.

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/transport/dropfolder"
-	"github.com/edigw/edigw/lease"
 )
 
 const (

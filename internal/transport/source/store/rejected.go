@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/expiry"
-	"github.com/edigw/edigw/internal/platform/stagekey"
+	"github.com/edigw/edigw/internal/store/expiry"
+	"github.com/edigw/edigw/internal/store/stagekey"
 	"github.com/edigw/edigw/internal/transport/source"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/platform/rollback"
+	"github.com/edigw/edigw/internal/postgres/rollback"
 	"github.com/edigw/edigw/internal/transport/source"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // The numbers of failed logins within lockTime after which no further attempt is made. The difference leaves room for a

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
-	"github.com/edigw/edigw/outbox"
+	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // ErrLogin means that Tryton did not accept the user name and password.

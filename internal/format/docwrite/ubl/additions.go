@@ -1,0 +1,48 @@
+package ubl
+
+import (
+	"encoding/base64"
+	"io"
+
+	"github.com/edigw/edigw/internal/store/documents"
+)
+
+// Additions are values that the recipient of an invoice adds to its file.
+type Additions struct {
+	// VendorNumber is the buyer's number for the seller. It is the first seller identifier (BT-29), and the only one
+	// without a scheme.
+	VendorNumber string
+
+	// Warning is a note that precedes those of the invoice.
+	Warning string
+
+	// Attachments precede the supporting documents of the invoice.
+	Attachments []Attachment
+}
+
+// Attachment is a supporting document (BG-24). Without Content it is only a reference.
+type Attachment struct {
+	ID, Description     string
+	FileName, MediaType string
+	Content             []byte
+}
+
+// WriteWith is like Write, with additions.
+func WriteWith(w io.Writer, d *documents.Document, a Additions) ([]Remark, error) {
+	o := newOut(w, d)
+	o.added = a
+	return o.write()
+}
+
+func (o *out) attachments() {
+	for _, a := range o.added.Attachments {
+		o.x.group("AdditionalDocumentReference", func() {
+			o.x.leaf("ID", a.ID)
+			o.x.leaf("DocumentDescription", a.Description)
+			o.x.group("Attachment", func() {
+				o.x.leaf("EmbeddedDocumentBinaryObject", base64.StdEncoding.EncodeToString(a.Content),
+					"mimeCode", a.MediaType, "filename", a.FileName)
+			})
+		})
+	}
+}

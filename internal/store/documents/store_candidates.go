@@ -1,0 +1,194 @@
+package documents
+
+import (
+	"context"
+	"encoding/json"
+	"strconv"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/postgres/pgbulk"
+)
+
+// NumberForms returns the normalised forms of a document number: in upper case, without leading zeros, and with ASCII
+// letters and digits only. Two numbers may be spellings of one if they have a form in common.
+//
+// Most numbers have one form. One like 2026-0815 has two, 20260815 and 2026815, because a respelling may drop either
+// the separator or the zero.
+func NumberForms(number string) []string { return docnumber.IndexForms(number) }
+
+// The expressions of the indexes on NumberForms. The database computes them, so they cover the documents of every
+// release. The second index holds only the numbers that can have a second form.
+const (
+	joinedNumber = `coalesce(nullif(regexp_replace(regexp_replace(upper(number), '[^A-Z0-9]+', '', 'g'), '(?<![0-9])0+', '', 'g'), ''), '0')`
+	splitNumber  = `regexp_replace(upper(number), '(?<![0-9])0+|[^A-Z0-9]+', '', 'g')`
+	hasSplit     = `number ~ '[0-9][^0-9A-Za-z]+0'`
+
+	// Earlier releases stored these types without their numbers, which are in the segment that follows ST.
+	formerNumber = `coalesce(nullif(regexp_replace(regexp_replace(upper(left(segments -> 1 ->> case type_code when '880' then 2 else 3 end, 140) collate "C"), '[^A-Z0-9]+', '', 'g'), '(?<![0-9])0+', '', 'g'), ''), '0')`
+	isFormerX12  = `number = '' and class = 'generic' and type_code in ('850', '855', '860', '880')`
+)
+
+// Candidate is a stored document that was found by its number. Its Document has no lines or packages, and only the
+// parties, references and dates of its detail. One that was stored without its number also has its Segments.
+type Candidate struct {
+	Document
+	Partner       string
+	MessageID     string // key of the interchange that contained it
+	MessageIndex  int    // index in that interchange, counted from 0
+	MessageSHA256 [32]byte
+	Stamp         string
+	Received      time.Time
+	Key           uuid.UUID // see Stored.Key
+	Lineage       [32]byte  // see Row.Lineage
+	Live          bool      // not replaced, not cancelled, and not a cancellation
+	Orphan        bool      // a replacement or cancellation that ended no document
+	ValuesHash    int64     // see Row.ValuesHash
+}
+
+// QueueCandidates queues a lookup of the documents of all partners, live or not, that have one of the given NumberForms
+// or correct a document that has. It calls found with the index of the form, in no particular order, and once for each
+// form that a document has.
+func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidate)) {
+	lookups := make([]NumberLookup, len(forms))
+	for i, form := range forms {
+		lookups[i].Form = form
+	}
+	QueueLookups(b, lookups, found)
+}
+
+// NumberLookup selects the documents that QueueCandidates finds for a form. If Date is set, it also selects Partner's
+// orphaned corrections that have the issuer key and are not dated before Date.
+//
+// If Links is set, it omits the live documents whose Row.Links include none of them. Of Partner's, it keeps the oldest
+// UnlinkedSample and the newest.
+type NumberLookup struct {
+	Form, Partner, IssuerKey, Date string
+	Links                          []int32
+}
+
+const (
+	// UnlinkedSample is described at NumberLookup.
+	UnlinkedSample = 12
+	// LinksVersion precedes the stored links. Those of another version are ignored.
+	LinksVersion = "1"
+)
+
+// addLinks adds an array literal, or null if links is nil.
+func addLinks(c *pgbulk.Column, prefix string, links []int32) {
+	if links == nil {
+		c.Null()
+		return
+	}
+	text := append(append(make([]byte, 0, 256), '{'), prefix...)
+	for _, link := range links {
+		text = append(strconv.AppendInt(text, int64(link), 10), ',')
+	}
+	text[len(text)-1] = '}'
+	c.TextBytes(text)
+}
+
+// linkedAmong returns the SQL for the array of row addresses that lookup k selects among the documents that meet a condition.
+func linkedAmong(condition string) string {
+	return `(
+		select linked || sample[:` + strconv.Itoa(UnlinkedSample) + `] || sample[cardinality(sample):]
+		from (
+			select array_agg(ctid) filter (where unlinked is not true) as linked,
+				array_agg(ctid order by document_id) filter (where unlinked and partner_id = k.partner collate "C") as sample
+			from (
+				select ctid, document_id, partner_id, links[1] = ` + LinksVersion + ` and not links && (select k.links::int4[])
+					and superseded_by is null and cancelled_by is null as unlinked
+				from document where ` + condition + ` offset 0) as numbered) as lists)`
+}
+
+// OFFSET 0 keeps the lateral join a nested loop, whatever the statistics say. The subselect hides the array length
+// from the planner, which would otherwise prefer to plan every execution, at several times the cost of running it.
+// The branches return only row addresses, because the server sets up every column of every branch for each execution.
+var lookUpNumbers = `
+	select k.place, d.*
+	from unnest((select $1::text[]), (select $2::text[]), (select $3::text[]), (select $4::date[]), (select $5::text[]))
+		with ordinality as k (form, partner, issuer, day, links, place)
+	cross join lateral (
+		select ` + candidateColumns + `
+		from document where ctid = any (` +
+	linkedAmong(joinedNumber+` = k.form collate "C"`) + ` || ` +
+	linkedAmong(hasSplit+` and `+splitNumber+` = k.form collate "C"`) + ` || array (
+			select ctid from document where cited_number = k.form collate "C"
+			union all
+			select ctid from document where ` + isFormerX12 + ` and ` + formerNumber + ` = k.form collate "C"
+			union all
+			(select ctid from document where ` + isOrphan + ` and partner_id = k.partner collate "C"
+				and ` + issuerKey + ` = left(k.issuer, 100) collate "C" and issue_date >= k.day order by issue_date limit 100)))
+		offset 0) d`
+
+// QueueLookups is like QueueCandidates, and calls found with the index of the lookup.
+func QueueLookups(b *pgx.Batch, lookups []NumberLookup, found func(i int, c *Candidate)) {
+	if len(lookups) == 0 {
+		return
+	}
+	var form, partner, issuer, date, links pgbulk.Column
+	for _, l := range lookups {
+		form.Text(l.Form)
+		partner.Text(l.Partner)
+		issuer.Text(l.IssuerKey)
+		date.Day(l.Date)
+		addLinks(&links, "", l.Links)
+	}
+	pgbulk.Queue(b, lookUpNumbers, &form, &partner, &issuer, &date, &links).Query(func(rows pgx.Rows) error {
+		return scanCandidates(rows, func(place int, c *Candidate) { found(place-1, c) })
+	})
+}
+
+const candidateColumns = `partner_id, document_id, test, class, type_code, number, to_char(issue_date::timestamp, 'YYYY-MM-DD'),
+	function_code, message_type, issuer_id, issuer_scheme, supplier_id, supplier_name, buyer_id, buyer_name, order_reference, currency,
+	payable, tax_inclusive, tax_exclusive, line_count, package_count, detail->'parties', detail->'references',
+	detail->'dates', message_id, message_index, message_sha256, stamp, coalesce(arrived_at, received_at) as received_at,
+	coalesce(erp_key, document_id),
+	lineage_key, superseded_by is null and cancelled_by is null as live, case when ` + isFormerX12 + ` then segments end,
+	coalesce(values_hash, 0) as values_hash, ` + isOrphan + ` as orphan`
+
+// scanCandidates reads rows that have one column of type T, followed by candidateColumns.
+func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
+	defer rows.Close()
+	for rows.Next() {
+		var first T
+		var c Candidate
+		var parties, references, dates, digest, lineage, segments []byte
+		t := &c.Totals
+		if err := rows.Scan(&first, &c.Partner, &c.ID, &c.Test, &c.Class, &c.TypeCode, &c.Number, orEmpty{&c.IssueDate},
+			&c.Function, &c.MessageType, orEmpty{&c.Issuer.Value}, orEmpty{&c.Issuer.Scheme}, orEmpty{&c.Supplier.ID},
+			orEmpty{&c.Supplier.Name}, orEmpty{&c.Buyer.ID}, orEmpty{&c.Buyer.Name},
+			orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
+			&t.TaxExclusive, &c.LineCount, &c.PackageCount, &parties, &references, &dates, &c.MessageID, &c.MessageIndex, &digest, &c.Stamp,
+			&c.Received, &c.Key, &lineage, &c.Live, &segments, &c.ValuesHash, &c.Orphan); err != nil {
+			return err
+		}
+		for _, part := range [...]struct {
+			text []byte
+			into any
+		}{{parties, &c.Detail.Parties}, {references, &c.Detail.References}, {dates, &c.Detail.Dates}} {
+			if part.text == nil {
+				continue
+			}
+			if err := json.Unmarshal(part.text, part.into); err != nil {
+				return err
+			}
+		}
+		c.Segments = segments
+		copy(c.MessageSHA256[:], digest)
+		copy(c.Lineage[:], lineage)
+		c.Live = c.Live && c.Revision() != RevisionCancel
+		found(first, &c)
+	}
+	return rows.Err()
+}
+
+// EachCandidate runs the lookup of QueueCandidates outside a transaction.
+func (s Store) EachCandidate(ctx context.Context, forms []string, found func(i int, c *Candidate)) error {
+	var b pgx.Batch
+	QueueCandidates(&b, forms, found)
+	return s.Pool.SendBatch(ctx, &b).Close()
+}

@@ -1,0 +1,154 @@
+package documents
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/postgres/pgrows"
+)
+
+// PartnersWithOrders returns the partners from which an order has been received. It reads one index entry for each.
+func PartnersWithOrders(ctx context.Context, q Querier) ([]string, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
+with recursive ordering (id) as (
+  select min(partner_id) from document where class = 'order' and not test
+  union all
+  select (select min(partner_id) from document where class = 'order' and not test and partner_id > o.id)
+  from ordering o where o.id is not null)
+select id from ordering where id is not null`)
+	if err != nil {
+		return nil, fmt.Errorf("find the partners that have orders: %w", err)
+	}
+	return list, nil
+}
+
+// HaveOrders returns those of the partners from which an order has been received.
+func HaveOrders(ctx context.Context, q Querier, partners []string) ([]string, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
+select id from unnest($1::text[]) as id
+where id = (select min(partner_id) from document where class = 'order' and not test and partner_id >= id)`, partners)
+	if err != nil {
+		return nil, fmt.Errorf("find the partners that have orders: %w", err)
+	}
+	return list, nil
+}
+
+// OrderIsIndexed reports whether EachCitingOrders can find documents by this order number.
+func OrderIsIndexed(number string) bool { return len(number) <= mapping.MaxIndexed }
+
+// CitingOrders returns the partner's documents of the given classes whose header cites one of the orders. It omits test
+// documents.
+//
+// Deprecated: Use [EachCitingOrders], which also finds other spellings of the numbers.
+func CitingOrders(ctx context.Context, q Querier, partner string, orders, classes []string) ([]uuid.UUID, error) {
+	list, err := pgrows.All(ctx, q, pgx.RowTo[uuid.UUID], `
+select d.document_id from unnest($2::text[]) as o (number) cross join lateral (
+  select document_id, class, test from document
+  where partner_id = $1 and order_reference = o.number and octet_length(order_reference) <= 140 offset 0) as d
+where d.class = any($3) and not d.test
+order by 1`, partner, orders, classes)
+	if err != nil {
+		return nil, fmt.Errorf("find the documents of orders of %s: %w", partner, err)
+	}
+	return list, nil
+}
+
+// EachCitingOrders visits the partner's documents whose header may cite one of the orders: the numbers are equal but for
+// case, zeros and characters other than ASCII letters and digits. It omits test documents. Only the ID, Class, TypeCode
+// and OrderReference of d are set, and d is reused.
+func EachCitingOrders(ctx context.Context, q Querier, partner string, orders []string, visit func(order string, d *Document)) error {
+	refs := make(Refs, len(orders))
+	for i, number := range orders {
+		refs[i] = Ref{Partner: partner, Number: number}
+	}
+	return refs.EachCiting(ctx, q, func(order Ref, d *Document) { visit(order.Number, d) })
+}
+
+// EachCiting is like [EachCitingOrders] for orders that are given by Partner and Number.
+func (refs Refs) EachCiting(ctx context.Context, q Querier, visit func(order Ref, d *Document)) error {
+	var partners, numbers []string
+	for _, r := range refs {
+		partners = append(partners, r.Partner)
+		numbers = append(numbers, r.Number)
+	}
+	var order Ref
+	var d Document
+	fields := []any{&order.Partner, &order.Number, &d.ID, &d.Class, &d.TypeCode, &d.OrderReference}
+	const key = `regexp_replace(upper(order_reference collate "C"), '[^A-Z1-9]+', '', 'g')`
+	err := pgrows.Each(ctx, q, fields, func() { visit(order, &d) }, `
+select o.partner, unnest(o.numbers), d.document_id, d.class, d.type_code, d.order_reference
+from (
+  select partner, `+key+` as key, array_agg(order_reference) as numbers
+  from unnest($1::text[], $2::text[]) as k (partner, order_reference) group by 1, 2) as o
+cross join lateral (
+  select document_id, class, type_code, order_reference, test from document
+  where partner_id = o.partner and octet_length(order_reference) <= 140 and `+pgrows.Seek(key, "o.key")+`) as d
+where not d.test`, partners, numbers)
+	if err != nil {
+		return fmt.Errorf("find the documents of orders: %w", err)
+	}
+	return nil
+}
+
+// QueueReplaceFindings replaces those findings of a stored document that have one of the codes. It serves checks that
+// run after the document was received. No other part of the detail may ever change; see [Recent].
+func QueueReplaceFindings(b *pgx.Batch, partner string, id uuid.UUID, codes []string, findings []Finding) error {
+	added, err := json.Marshal(append([]Finding{}, findings...))
+	if err != nil {
+		return fmt.Errorf("encode the findings of document %s: %w", id, err)
+	}
+	b.Queue(`
+update document d set detail = (
+  select case when kept.list || $4::jsonb = '[]' then d.detail - 'findings'
+    else jsonb_set(d.detail, '{findings}', kept.list || $4::jsonb) end
+  from (
+    select coalesce(jsonb_agg(f.finding order by f.n), '[]') as list
+    from jsonb_array_elements(d.detail -> 'findings') with ordinality as f (finding, n)
+    where f.finding ->> 'code' <> all($3)) as kept)
+where d.partner_id = $1 and d.document_id = $2`, partner, id, codes, string(added))
+	return nil
+}
+
+// EachSSCC passes the lowest n valid SSCCs of each of the given documents to visit.
+func EachSSCC(ctx context.Context, q Querier, partner string, ids []uuid.UUID, n int, visit func(document uuid.UUID, sscc string)) error {
+	return refsOf(partner, ids).EachSSCC(ctx, q, n, visit)
+}
+
+// EachSSCC is like the function [EachSSCC].
+func (refs Refs) EachSSCC(ctx context.Context, q Querier, n int, visit func(document uuid.UUID, sscc string)) error {
+	partners, ids := refs.Arrays()
+	var id uuid.UUID
+	var sscc string
+	err := pgrows.Each(ctx, q, []any{&id, &sscc}, func() { visit(id, sscc) }, `
+select d.id, p.sscc from unnest($1::text[], $2::uuid[]) as d (partner, id) cross join lateral (
+  select sscc from (
+    select sscc from document_package where partner_id = d.partner and document_id = d.id and sscc_valid offset 0) as own
+  order by sscc limit $3) as p
+order by 1, 2`, partners, ids, n)
+	if err != nil {
+		return fmt.Errorf("read the SSCCs of documents: %w", err)
+	}
+	return nil
+}
+
+// OrderCitations visits up to limit documents of each Ref's partner whose IDs are lower than the Ref's, newest first. Only
+// the ID, Class, TypeCode, Test and OrderReference of d are set, and d is reused.
+func (refs Refs) OrderCitations(ctx context.Context, q Querier, limit int, visit func(partner string, d *Document)) error {
+	partners, ids := refs.Arrays()
+	var partner string
+	var d Document
+	fields := []any{&partner, &d.ID, &d.Class, &d.TypeCode, &d.Test, &d.OrderReference}
+	err := pgrows.Each(ctx, q, fields, func() { visit(partner, &d) }, `
+select k.partner, d.* from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (
+  select document_id, class, type_code, test, coalesce(order_reference, '') from document
+  where partner_id = k.partner and document_id < k.id order by document_id desc limit $3) as d`, partners, ids, limit)
+	if err != nil {
+		return fmt.Errorf("read the order numbers of documents: %w", err)
+	}
+	return nil
+}
