@@ -38,7 +38,7 @@ type importRule struct {
 }
 
 // foundation may be imported by every package, except that a pure package may not import a part that does I/O.
-var foundation = []string{"internal/platform/...", "internal/doc/msgtype"}
+var foundation = []string{"internal/platform/...", "edi/msgtype"}
 
 // Layers, from the bottom. Imports only point down.
 var (

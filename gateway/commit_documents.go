@@ -7,8 +7,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"

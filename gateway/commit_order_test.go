@@ -12,8 +12,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/partners"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/posting/postingtest"
 	"github.com/edigw/edigw/internal/format/formats"

@@ -12,8 +12,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/checks"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/maptest"

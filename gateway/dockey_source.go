@@ -9,8 +9,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"

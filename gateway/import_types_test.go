@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/testkit/advice"
 	"github.com/edigw/edigw/partners"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/inbound/later"
 	"github.com/edigw/edigw/internal/postgres/pgtx"

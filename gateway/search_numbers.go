@@ -13,7 +13,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/store/journal"

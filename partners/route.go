@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/protocol/header"
 )
 

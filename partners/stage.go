@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/token"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/store/approval"
 )
 

@@ -3,7 +3,7 @@ package partners
 import (
 	"slices"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // segmentTypes are the mapped EDIFACT and X12 types, sorted. Earlier releases stored this list as the default.

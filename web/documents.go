@@ -8,8 +8,8 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
-	"github.com/edigw/edigw/internal/doc/docread"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 )

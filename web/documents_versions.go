@@ -11,7 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 

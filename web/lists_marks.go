@@ -3,9 +3,9 @@ package web
 import (
 	"regexp"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/stagekey"
 )

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"

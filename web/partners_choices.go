@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // Pages use these functions on almost every line, so they have short names.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/partners"

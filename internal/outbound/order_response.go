@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
 )

@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/api/backend"
-	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/platform/groupfile"

@@ -21,7 +21,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/testkit"
 )
 

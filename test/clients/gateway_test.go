@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/site"

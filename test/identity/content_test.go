@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 func TestMessageThatWasOnlyGeneratedAgainIsAbsorbed(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 func (r *rig) expectFile(want, name string) result {

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/testkit/advice"
 )
 

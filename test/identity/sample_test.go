@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/testkit/advice"
 )
 

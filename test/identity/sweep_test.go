@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 var share = flag.Float64("sweep", 0.01, "the `share` of the sweep's resends that are sent; 1 sends all")

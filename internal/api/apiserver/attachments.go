@@ -14,8 +14,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/doc/docread"
 	"github.com/edigw/edigw/internal/format/xmldoc"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 

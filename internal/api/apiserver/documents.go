@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/outbound/docread"
 )
 
 // documentRange selects some of the lines, packages and segments of a document.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
@@ -18,7 +19,6 @@ import (
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/store/approval"

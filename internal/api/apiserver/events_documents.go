@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
 )

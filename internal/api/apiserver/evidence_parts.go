@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
-	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/doc/docread"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 

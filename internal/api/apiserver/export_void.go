@@ -3,8 +3,8 @@ package apiserver
 import (
 	"io"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/convention"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/payables/invoices"
 	"github.com/edigw/edigw/internal/store/documents"

@@ -14,10 +14,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/api/schemagen"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"

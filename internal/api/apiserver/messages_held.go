@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/store/documents"
 )

@@ -32,7 +32,7 @@ var valueSources = map[string]string{
 	"ChecklistItem.state":           "internal/api.CheckPassed",
 	"CompletionGap.code":            "internal/payables/complete.GapCurrency",
 	"DerivedValue.source":           "internal/payables/complete.FromOrganisation",
-	"Document.effect":               "internal/doc/msgtype.Debit",
+	"Document.effect":               "edi/msgtype.Debit",
 	"Document.state":                "internal/store/documents.StateLive",
 	"DocumentsReport.is":            "internal/store/documents.Taken",
 	"ERPBooksCount.kind":            "internal/doc/ledger.Invoices",

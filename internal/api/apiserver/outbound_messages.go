@@ -17,8 +17,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/projection/archive"

@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"

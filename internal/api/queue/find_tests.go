@@ -11,9 +11,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/stagekey"

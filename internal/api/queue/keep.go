@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/store/journal"
 )

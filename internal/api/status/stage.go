@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound/submit"

@@ -23,9 +23,9 @@ import (
 	"github.com/shopspring/decimal"
 	"golang.org/x/net/html"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/pgtest"

@@ -3,8 +3,8 @@ package amounts
 import (
 	"slices"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // A message may give only a percentage or a rate per unit for an allowance or charge. Guides disagree on the base of

@@ -8,9 +8,9 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // The limits on the size of a bill.

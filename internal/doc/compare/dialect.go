@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // dialect is what alignment has to know of one syntax: which tags open lines

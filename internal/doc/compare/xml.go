@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // An XML document is compared as a list of segments, one for each element that has a value. The tag is the element's

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // Difference is the whole difference of some documents from their originals. Without a Digest, it is not known to be

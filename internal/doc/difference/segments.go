@@ -10,9 +10,9 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/iban"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // maxFields bounds the fields that are stored with an alert. The digest covers all of them.

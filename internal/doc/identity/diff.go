@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/iban"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/store/documents"
 )

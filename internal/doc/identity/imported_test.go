@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/store/documents"
 )

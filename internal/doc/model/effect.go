@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // CodeSelfBilled is the finding of a self-billed invoice. It is a warning if the parties show that the recipient is

@@ -1,6 +1,6 @@
 package model
 
-import "github.com/edigw/edigw/internal/doc/msgtype"
+import "github.com/edigw/edigw/edi/msgtype"
 
 // Format is the standard in which a document was received.
 type Format string

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // guardVersion is the first byte hashed into a document key. Keys are stored, so changing it orphans all of them.

@@ -1,6 +1,6 @@
 package model
 
-import "github.com/edigw/edigw/internal/doc/msgtype"
+import "github.com/edigw/edigw/edi/msgtype"
 
 // Orders, order changes and order responses use the same fields as invoices, with these meanings:
 //

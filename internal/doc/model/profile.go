@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // Profile holds the values from which the stored and the imported keys of a document are derived.

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // Digest returns a digest of the values of a message, which is the same in every notation. Event IDs are derived from it: if

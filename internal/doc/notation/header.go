@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // Header says which values of one message describe only its transmission. In the zero Header, every value is content

@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // Evidence is everything that a decision depends on.

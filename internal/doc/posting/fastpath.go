@@ -1,8 +1,8 @@
 package posting
 
 import (
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // MayRelate is the condition of the fast path. It reports, from two summaries, whether [Decide] has to consider a stored

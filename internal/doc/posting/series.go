@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // A series is a partner's order responses, order changes or generic documents of one type that share a number. They may

@@ -3,7 +3,7 @@ package excerpt
 import (
 	"regexp"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // elements writes an excerpt of an XML file that has several bodies. It omits a signature after the last body, which

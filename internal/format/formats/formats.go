@@ -4,10 +4,10 @@ package formats
 
 import (
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/unparsed"
 	"github.com/edigw/edigw/internal/format/xmldoc"

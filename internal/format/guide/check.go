@@ -9,10 +9,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/guideset"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/rule"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"

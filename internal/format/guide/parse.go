@@ -10,9 +10,9 @@ import (
 	"sync"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/internal/doc/guideset"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/doc/rule"
 )

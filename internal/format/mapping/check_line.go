@@ -5,9 +5,9 @@ import (
 	"sync"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // checkPrices notes negative prices. EDIFACT and X12 allow them, but the UBL export will violate BR-27 or BR-28.

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // CheckTypeCode warns if the invoice has a type code that does not say whether it is a debit or a credit.

@@ -2,9 +2,9 @@ package mapping
 
 import (
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // taxes are the sums of the tax amounts that a document states, and that its lines state.

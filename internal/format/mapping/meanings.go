@@ -1,7 +1,7 @@
 package mapping
 
 import (
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/roles"
 )
 

@@ -9,11 +9,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api/inspect"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"

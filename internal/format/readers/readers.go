@@ -3,8 +3,8 @@ package readers
 
 import (
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/cii"
 	"github.com/edigw/edigw/internal/format/fatturapa"
 	"github.com/edigw/edigw/internal/format/mapping"

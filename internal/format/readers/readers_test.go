@@ -3,7 +3,7 @@ package readers_test
 import (
 	"testing"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/format/readers"
 )
 

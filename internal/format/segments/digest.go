@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // contentVersion goes into the digests of this file; raised when a rule changes.

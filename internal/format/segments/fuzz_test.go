@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/segments"
 	"github.com/edigw/edigw/internal/store/documents"

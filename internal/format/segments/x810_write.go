@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/draft"
 	"github.com/edigw/edigw/internal/format/mapping"

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/mapping"
 )

@@ -4,9 +4,9 @@ package ubl
 
 import (
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/en16931"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/xmlmap"
 )

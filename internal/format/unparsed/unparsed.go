@@ -4,7 +4,7 @@ package unparsed
 
 import (
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/format/xmldoc"
 )
 

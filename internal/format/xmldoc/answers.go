@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // responseAcceptance reads the status codes of a Peppol Invoice Response (UNCL 4343).

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // digestVersion is hashed first. It changes whenever the canonical form does.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // document is a parsed file. It has one message, or one for each body (see msgtype.Vocabulary.Body).

@@ -10,7 +10,7 @@ import (
 
 	"github.com/edigw/edigw/as4/infoset"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // parser builds the tree of one document.

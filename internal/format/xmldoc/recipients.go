@@ -6,8 +6,8 @@ import (
 
 	"github.com/edigw/edigw/as4/infoset"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // The elements that describe a party, in UBL, CII and FatturaPA. The first that occurs is the party.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // Scan parses the document that Split found, fills in the messages, content digest, test flag and errors of ic, and

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 const headerName = "StandardBusinessDocumentHeader"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/as4/infoset"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // Limits of one document. Embedded files are streamed, so they count only towards maxBytes.

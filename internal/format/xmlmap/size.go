@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // maxXMLEntries bounds the estimated memory, in bytes, of the entries that an XML document's elements become. Unlike

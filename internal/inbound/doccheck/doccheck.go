@@ -15,8 +15,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/store/documents"
 )

@@ -9,10 +9,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/postgres/pgtx"

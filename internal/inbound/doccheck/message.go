@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"

@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"

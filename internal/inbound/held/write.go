@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
 )

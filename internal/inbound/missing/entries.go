@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // AnswerTypes are the message types that answer a document. They repeat its test indicator, so they are never missing.

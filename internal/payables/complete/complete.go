@@ -15,11 +15,11 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/due"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/documents"

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/doc/docread"
+	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/store/documents"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/codelist"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/store/documents"
 )

@@ -11,9 +11,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/ledger"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/content"
 	"github.com/edigw/edigw/internal/payables/matching/chain"

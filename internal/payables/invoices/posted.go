@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"

@@ -12,8 +12,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/postgres/pgrows"

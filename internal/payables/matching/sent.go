@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/store/documents"

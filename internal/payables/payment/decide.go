@@ -11,8 +11,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/buyer"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/documents"

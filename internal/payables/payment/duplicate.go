@@ -3,10 +3,10 @@ package payment
 import (
 	"cmp"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/debt"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // DuplicateEvidence holds the input of debt.Judge, and the reasons whose evidence is gone.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/matching/chain"

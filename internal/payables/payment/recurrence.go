@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/store/documents"
 )

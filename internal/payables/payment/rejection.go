@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"

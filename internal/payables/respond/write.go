@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/x12"

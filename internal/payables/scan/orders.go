@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/store/documents"
 )

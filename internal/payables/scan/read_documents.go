@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/unwrap"

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/expiry"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/store/receiptlog"
 	"github.com/edigw/edigw/partners"
 )

@@ -14,8 +14,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/lost"

@@ -15,8 +15,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api/schemagen"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 //go:generate go test . -run ^TestSchema$ -update

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 func TestFindingsAreReadForEverySelfBilledType(t *testing.T) {

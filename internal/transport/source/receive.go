@@ -14,8 +14,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/transport/httpin"

@@ -7,9 +7,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/ledger"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // This file assigns the parts of a document to the lines of the ERP's orders. It finds lines and converts units as the

@@ -6,8 +6,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/ledger"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 )
 
 // bill assigns the lines of an invoice or credit note. It counts the order's other invoices and credits even if the ERP does

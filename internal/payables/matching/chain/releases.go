@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // setReleases sets the release of each member: the one that its lines for this order have in common, or else the one

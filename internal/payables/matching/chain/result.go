@@ -3,7 +3,7 @@ package chain
 import (
 	"slices"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // Result is the outcome of matching for an invoice.

@@ -3,7 +3,7 @@ package msgtype_test
 import (
 	"testing"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // The positions of data element 353 are the same in every X12 release that has it. Zero means that the segment lacks it.

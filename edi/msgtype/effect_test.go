@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/doc/msgtype"
+	"github.com/edigw/edigw/edi/msgtype"
 )
 
 // publishedList returns a code list of the EN 16931 validation artefacts.
 func publishedList(t *testing.T, key string) []string {
 	t.Helper()
-	lists, err := os.ReadFile("../codelist/lists.txt")
+	lists, err := os.ReadFile("../../internal/doc/codelist/lists.txt")
 	_, rest, found := strings.Cut(string(lists), "["+key+"]")
 	if err != nil || !found {
 		t.Fatalf("no list %s: %v", key, err)

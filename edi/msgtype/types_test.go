@@ -12,9 +12,9 @@ import (
 	"text/template"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api/inspect"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/doc/msgtype"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/webtest"
@@ -194,7 +194,7 @@ func TestEntriesAreConsistent(t *testing.T) {
 
 func TestAPIListsEveryFormat(t *testing.T) {
 	t.Parallel()
-	spec, err := os.ReadFile("../../api/apiserver/openapi.json")
+	spec, err := os.ReadFile("../../internal/api/apiserver/openapi.json")
 	if err != nil {
 		t.Fatal(err)
 	}
