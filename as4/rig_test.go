@@ -33,8 +33,10 @@ import (
 	"github.com/edigw/edigw/as4/wssec"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
@@ -139,9 +141,9 @@ func newRig(t *testing.T, settings string) *rig {
 		Numbers:        &journal.Numbers{Pool: r.pool}, Later: later, Now: func() time.Time { return time.Now().UTC() }, Wait: 20 * time.Second,
 		NewID: func() uuid.UUID { return uuid.Must(uuid.NewV7()) },
 	}
-	for _, h := range documents.Handlers() {
+	for _, h := range readers.Handlers() {
 		inner := h.Map
-		h.Map = func(ic *edi.Interchange, i int, b *edi.Body, by *documents.Reading) (*documents.Document, []*edi.Error) {
+		h.Map = func(ic *edi.Interchange, i int, b *edi.Body, by *mapping.Reading) (*model.Document, []*edi.Error) {
 			d, errs := inner(ic, i, b, by)
 			if d != nil && r.fail != nil && r.fail(d.Number) {
 				panic("this handler fails on " + d.Number)

@@ -12,7 +12,7 @@ import (
 )
 
 // GuardRef is a document key: it identifies a partner's business document independently of the interchange. See
-// documents.Document.GuardKey.
+// model.Document.GuardKey.
 type GuardRef = lineage.Ref
 
 // Guard is a row of document_key: the documents posted under one key, with their content digests.

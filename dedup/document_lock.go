@@ -13,7 +13,7 @@ import (
 // same number take this lock, so that each sees the other's document even if the document keys differ.
 type NumberLock struct {
 	Partner string
-	Hash    uint64 // see documents.Document.NumberHash
+	Hash    uint64 // see model.Document.NumberHash
 }
 
 // Compare defines the order in which locks are taken.

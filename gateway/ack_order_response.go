@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // orderResponse is a received order response, and the submitted order that it answers, if any.
@@ -23,11 +23,11 @@ type orderResponse struct {
 
 // noteOrderResponse remembers message i, whose document is doc, if it is an order response. It also reads one that is
 // stored as segments, because its partner has not opted in to the class.
-func (g *Gateway) noteOrderResponse(p *part, i int, b *edi.Body, doc *documents.Document) {
+func (g *Gateway) noteOrderResponse(p *part, i int, b *edi.Body, doc *model.Document) {
 	if doc == nil {
 		return
 	}
-	if doc.Class == documents.ClassGeneric {
+	if doc.Class == model.ClassGeneric {
 		if t := msgtype.Lookup(p.ic.Messages[i].Type.Type); t == nil || t.Class != msgtype.OrderResponse {
 			return
 		}

@@ -36,7 +36,7 @@ func (g *Gateway) eachDocumentChunk(plans []*plan, visit func(chunk []postedDocu
 	var size int64
 	for _, pl := range plans {
 		for _, r := range pl.results {
-			err := g.eachDocument(r, func(i int, d *documents.Document) error {
+			err := g.eachDocument(r, func(i int, d *model.Document) error {
 				row, err := pl.documentRow(r, i, g.checkSelfBilling(r.p, i, d))
 				if err != nil {
 					return err
@@ -45,7 +45,7 @@ func (g *Gateway) eachDocumentChunk(plans []*plan, visit func(chunk []postedDocu
 				if err != nil {
 					return err
 				}
-				live := !pl.check.Voids(d.ID) && d.Revision() != documents.RevisionCancel
+				live := !pl.check.Voids(d.ID) && d.Revision() != model.RevisionCancel
 				chunk, size = append(chunk, postedDocument{row, pl, r, live, version}), size+r.p.ic.Messages[i].Length
 				if len(chunk) < chunkDocuments && size < chunkBytes {
 					return nil
@@ -63,7 +63,7 @@ func (g *Gateway) eachDocumentChunk(plans []*plan, visit func(chunk []postedDocu
 }
 
 // eachDocument calls visit with the index and document of each message that r posts.
-func (g *Gateway) eachDocument(r *result, visit func(i int, d *documents.Document) error) (err error) {
+func (g *Gateway) eachDocument(r *result, visit func(i int, d *model.Document) error) (err error) {
 	if len(r.posts) > 0 && !r.p.retained {
 		return g.documentsOf(r.p, r.posts, visit)
 	}
@@ -167,7 +167,7 @@ func (g *Gateway) appendCreated(events []outbox.Event, d *postedDocument) []outb
 }
 
 // warningCodes returns the distinct codes of the document's warnings, sorted.
-func warningCodes(d *documents.Document) (codes []string) {
+func warningCodes(d *model.Document) (codes []string) {
 	for _, f := range d.Detail.Findings {
 		if f.Severity == edi.SeverityWarning.String() {
 			codes = append(codes, f.Code)
@@ -178,14 +178,14 @@ func warningCodes(d *documents.Document) (codes []string) {
 }
 
 // documentRow returns the row for the document of message i.
-func (pl *plan) documentRow(r *result, i int, d *documents.Document) (documents.Row, error) {
+func (pl *plan) documentRow(r *result, i int, d *model.Document) (documents.Row, error) {
 	if len(r.p.duplicateSSCCs) > 0 {
 		d.KeepElsewhere(r.p.duplicateSSCCs[i])
 	}
 	row := documents.Row{
 		Partner: r.p.owner.ID, Document: d, State: documents.StateLive, MessageID: r.key.ID, Epoch: int(r.variant.Epoch),
 		MessageSHA256: r.variant.Messages[i].SHA256, MessageReference: r.p.ic.MessageReference(i), MessageIndex: i,
-		Stamp: documents.Stamp(r.p.ic, i), AS4: r.p.carriage.as4, ArrivedAt: pl.in.storedAt,
+		Stamp: model.Stamp(r.p.ic, i), AS4: r.p.carriage.as4, ArrivedAt: pl.in.storedAt,
 	}
 	found, err := pl.check.Complete(&r.checked, &row)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/store/stableid"
@@ -16,7 +17,7 @@ import (
 
 // stableDocumentEvent returns the identity of an event about a document of the given class.
 func stableDocumentEvent(id uuid.UUID, owner *partners.Partner, class string) outbox.Stable {
-	return outbox.Stable{ID: id, CheckedInvoice: class == documents.ClassInvoice && !owner.PaymentChecksOff}
+	return outbox.Stable{ID: id, CheckedInvoice: class == model.ClassInvoice && !owner.PaymentChecksOff}
 }
 
 // stableReceivedEvent returns the identity of the message.received event. An interchange that is posted in parts has one

@@ -8,14 +8,13 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
 // checkSelfBilling returns d, the document of message i, as it is stored. If its type says that it is the organisation's
 // own sale but its parties show a purchase, the result is a copy with a warning that makes its effect unknown. The
 // partner does not see the warning, and no setting removes it, because the invoice would vanish from the payables.
-func (g *Gateway) checkSelfBilling(p *part, i int, d *documents.Document) *documents.Document {
+func (g *Gateway) checkSelfBilling(p *part, i int, d *model.Document) *model.Document {
 	if !model.IsSelfBilled(d) || g.namesOrganisation(p, d, "supplier") {
 		return d
 	}
@@ -29,7 +28,7 @@ func (g *Gateway) checkSelfBilling(p *part, i int, d *documents.Document) *docum
 		return d
 	}
 	stored := *d
-	stored.Detail.Findings = slices.DeleteFunc(slices.Clone(d.Detail.Findings), func(f documents.Finding) bool {
+	stored.Detail.Findings = slices.DeleteFunc(slices.Clone(d.Detail.Findings), func(f model.Finding) bool {
 		return f.Code == model.CodeSelfBilled
 	})
 	return withFindings(&stored, []*edi.Error{{Code: model.CodeSelfBilled, Severity: edi.SeverityWarning,
@@ -38,7 +37,7 @@ func (g *Gateway) checkSelfBilling(p *part, i int, d *documents.Document) *docum
 }
 
 // namesOrganisation reports whether a party with one of the roles has an address of the receiving organisation.
-func (g *Gateway) namesOrganisation(p *part, d *documents.Document, roles ...string) bool {
+func (g *Gateway) namesOrganisation(p *part, d *model.Document, roles ...string) bool {
 	isOurs := func(a edi.Party) bool { return g.IsOurs(p.owner.Organisation, a) }
 	return slices.ContainsFunc(identifiersOf(d, roles), func(id edi.Party) bool {
 		return slices.ContainsFunc(AddressesOf(id), isOurs) || sameID(id.ID, p.ic.Recipient.ID) &&
@@ -47,7 +46,7 @@ func (g *Gateway) namesOrganisation(p *part, d *documents.Document, roles ...str
 }
 
 // namesPartner reports whether the party with the role has the partner's name or one of its identifiers.
-func namesPartner(partner *partners.Partner, d *documents.Document, role string) bool {
+func namesPartner(partner *partners.Partner, d *model.Document, role string) bool {
 	return identity.ClaimOf(d, role).HasName(partner.Name) ||
 		slices.ContainsFunc(identifiersOf(d, []string{role}), func(id edi.Party) bool {
 			return slices.ContainsFunc(partner.Identifiers, func(own partners.Identifier) bool { return sameID(id.ID, own.ID) })
@@ -55,7 +54,7 @@ func namesPartner(partner *partners.Partner, d *documents.Document, role string)
 }
 
 // identifiersOf returns the identifiers, electronic addresses and VAT identifiers of the parties with the roles.
-func identifiersOf(d *documents.Document, roles []string) (ids []edi.Party) {
+func identifiersOf(d *model.Document, roles []string) (ids []edi.Party) {
 	for i := range d.Detail.Parties {
 		if p := &d.Detail.Parties[i]; slices.Contains(roles, p.Role) {
 			ids = append(ids, edi.Party{ID: p.ID.Value, Qualifier: p.ID.Scheme},

@@ -14,10 +14,11 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/guideset"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/recorded"
 	"github.com/edigw/edigw/internal/protocol/header"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -350,11 +351,11 @@ type Format struct {
 	// Again returns a function that parses individual messages of a scanned interchange a second time.
 	Again func(p *edi.Payload, ic *edi.Interchange, o Reading) func(i int) (*edi.Body, error)
 	// Nest sets Detail.Tree of d, the generic document of message i, if there is a table for its type. It may be nil.
-	Nest func(ic *edi.Interchange, i int, b *edi.Body, o Reading, d *documents.Document) error
+	Nest func(ic *edi.Interchange, i int, b *edi.Body, o Reading, d *model.Document) error
 	// MapGuided maps message i with read, and applies the partner's guide for its type. If it is nil, a message that
 	// has a guide cannot be processed.
-	MapGuided func(guides *guideset.Set, ic *edi.Interchange, i int, b *edi.Body, by documents.Reading,
-		read func(*edi.Interchange, int, *edi.Body, *documents.Reading) (*documents.Document, []*edi.Error)) (*documents.Document, []*edi.Error)
+	MapGuided func(guides *guideset.Set, ic *edi.Interchange, i int, b *edi.Body, by mapping.Reading,
+		read func(*edi.Interchange, int, *edi.Body, *mapping.Reading) (*model.Document, []*edi.Error)) (*model.Document, []*edi.Error)
 	// Charset returns the character set in which the values of an interchange are read. UTF-16 text is converted to
 	// that character set, or to UTF-8 if Charset is nil.
 	Charset func(ic *edi.Interchange, o Reading) edi.Charset

@@ -9,8 +9,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/held"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -97,7 +97,7 @@ func distinct(texts []string, limit int) (list []string) {
 // messages and their digest. An invoice that cannot be mapped has only its class, message type and number. A payload that
 // has been purged has no invoices, and one that cannot be parsed ends early.
 func (g *Gateway) DescribeInvoices(ctx context.Context, partner string, v *dedup.Variant, wanted func(position int) bool,
-	each func(position int, digest [32]byte, d *documents.Document) error) error {
+	each func(position int, digest [32]byte, d *model.Document) error) error {
 	_, err := g.scanVariant(ctx, partner, g.settingsOf(partner), v, func(p *part, position, i int, b *edi.Body) error {
 		m := &p.ic.Messages[i]
 		if m.Type == nil || !msgtype.IsPayable(m.Type.Type) || !wanted(position) {
@@ -107,7 +107,7 @@ func (g *Gateway) DescribeInvoices(ctx context.Context, partner string, v *dedup
 		numbers.add(b)
 		d, _, _ := g.mapMessage(p, i, b) // the receipt has the errors
 		if d == nil {
-			d = &documents.Document{Class: documents.ClassInvoice, MessageType: m.Type.Type, Test: p.isTest(),
+			d = &model.Document{Class: model.ClassInvoice, MessageType: m.Type.Type, Test: p.isTest(),
 				Number: cmp.Or(numbers.documents...)}
 		}
 		return each(position, m.SHA256, d)

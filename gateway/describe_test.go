@@ -11,8 +11,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/admission"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // storedPayload receives text, whose first interchange has the reference A, and returns a variant that spans all of it.
@@ -37,7 +37,7 @@ func TestStoredPayloadsAreReadWithinTheMemoryBudget(t *testing.T) {
 	r.Memory, r.Wait = 4<<20, time.Millisecond
 	for name, read := range map[string]func(ctx context.Context, each func()) error{
 		"DescribeInvoices": func(ctx context.Context, each func()) error {
-			return r.DescribeInvoices(ctx, "acme", v, everyMessage, func(int, [32]byte, *documents.Document) error { each(); return nil })
+			return r.DescribeInvoices(ctx, "acme", v, everyMessage, func(int, [32]byte, *model.Document) error { each(); return nil })
 		},
 		"CarriedBy": func(ctx context.Context, each func()) error {
 			return r.CarriedBy(ctx, "acme", v, everyMessage, func(gateway.Carried) error { each(); return nil })
@@ -65,7 +65,7 @@ func TestDescribedInvoicesAreNumberedAcrossInterchanges(t *testing.T) {
 	r := newRig(t)
 	v := r.storedPayload(interchange("A", message{number: "R-1"}, message{number: "R-2"}) + interchange("B", message{number: "R-3"}))
 	var got []string
-	err := r.DescribeInvoices(t.Context(), "acme", v, everyMessage, func(position int, _ [32]byte, d *documents.Document) error {
+	err := r.DescribeInvoices(t.Context(), "acme", v, everyMessage, func(position int, _ [32]byte, d *model.Document) error {
 		got = append(got, fmt.Sprint(position, " ", d.Number))
 		return nil
 	})

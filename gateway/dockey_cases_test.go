@@ -16,7 +16,10 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/segments"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/twin"
 	"github.com/edigw/edigw/partners"
@@ -445,14 +448,14 @@ func TestNewClassKeepsTheKeyOfItsGenericForm(t *testing.T) {
 			"LIN+1'QTY+21:%s'UNT+6+1'UNZ+1+%[2]s'", hubA, ref, number, quantity)
 	}
 	generic := r.Handlers
-	mapped := append(slices.Clone(generic), documents.Handler{Type: "ORDERS", Class: "order",
-		Map: func(ic *edi.Interchange, i int, b *edi.Body, _ *documents.Reading) (*documents.Document, []*edi.Error) {
-			d, errs := documents.Generic(ic, i, b)
+	mapped := append(slices.Clone(generic), mapping.Handler{Type: "ORDERS", Class: "order",
+		Map: func(ic *edi.Interchange, i int, b *edi.Body, _ *mapping.Reading) (*model.Document, []*edi.Error) {
+			d, errs := segments.Generic(ic, i, b)
 			d.Class, d.TypeCode = "order", "220"
 			return d, errs
 		}})
 	for i, step := range []struct {
-		handlers               []documents.Handler
+		handlers               []mapping.Handler
 		number, quantity, want string
 	}{
 		{generic, "P1", "5", "posted"}, {mapped, "P1", "5", "absorbed"}, {mapped, "P1", "6", "held document-held"},

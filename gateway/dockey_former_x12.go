@@ -5,7 +5,8 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/segments"
 )
 
 // Separators that do not occur in X12 text.
@@ -22,17 +23,17 @@ var formerGroups = map[string]string{"850": "PO", "855": "PR", "860": "PC", "880
 // numberFormerX12 gives its number, date and references to a document that an earlier release stored without them, and
 // returns the stored key that lists it. That key contains the content digest, which is in no column, so the segments
 // are read again as a message. For any other document, it changes nothing and returns false.
-func (g *Gateway) numberFormerX12(d *documents.Document) (key [32]byte, ok bool) {
-	var segments []any
+func (g *Gateway) numberFormerX12(d *model.Document) (key [32]byte, ok bool) {
+	var stored []any
 	group := formerGroups[d.TypeCode]
-	if d.Number != "" || group == "" || !d.KeyedByContent() || json.Unmarshal(d.Segments, &segments) != nil {
+	if d.Number != "" || group == "" || !d.KeyedByContent() || json.Unmarshal(d.Segments, &stored) != nil {
 		return key, false
 	}
 	envelope := strings.NewReplacer("*", formerElement, "~", formerSegment, "^", formerRepetition, ":", formerComponent).Replace
 	var text strings.Builder
 	text.WriteString(envelope("ISA*00*          *00*          *ZZ*SENDER         *ZZ*RECIPIENT      *200101*0000*^*00501*000000001*0*P*:~" +
 		"GS*" + group + "*SENDER*RECIPIENT*20200101*0000*1*X*005010~"))
-	for _, s := range segments {
+	for _, s := range stored {
 		text.WriteString(joinStored(s, formerElement) + formerSegment)
 	}
 	text.WriteString(envelope("GE*1*1~IEA*1*000000001~"))
@@ -46,9 +47,9 @@ func (g *Gateway) numberFormerX12(d *documents.Document) (key [32]byte, ok bool)
 	if err != nil {
 		return key, false
 	}
-	var read *documents.Document
+	var read *model.Document
 	err = format.Scan(payload, ic, reading, func(i int, b *edi.Body) error {
-		read, _ = documents.Generic(ic, i, b)
+		read, _ = segments.Generic(ic, i, b)
 		return nil
 	})
 	if err != nil || read == nil {

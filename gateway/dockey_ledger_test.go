@@ -13,10 +13,12 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/posting/postingtest"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 )
 
 // receiver is the subject of a rule test. The plain tier uses a ledger, which calls posting.Decide directly. The
@@ -43,13 +45,13 @@ type ledger struct {
 	postingtest.Ledger
 	t         *testing.T
 	now       time.Time
-	documents map[uuid.UUID]*documents.Document
+	documents map[uuid.UUID]*model.Document
 	held      []postingtest.Outcome
 }
 
 func newLedger(t *testing.T) *ledger {
 	now := time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC)
-	return &ledger{t: t, now: now, documents: map[uuid.UUID]*documents.Document{}}
+	return &ledger{t: t, now: now, documents: map[uuid.UUID]*model.Document{}}
 }
 
 // newMeaningLedger returns a ledger with the clock of newMeaningRig.
@@ -74,7 +76,7 @@ func (l *ledger) receive(partner, text string) (last postingtest.Outcome) {
 			l.t.Fatal(err)
 		}
 		err = all[n].Scan(payload, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
-			d, findings := documents.Map(ic, i, b, &documents.Reading{})
+			d, findings := readers.Map(ic, i, b, &mapping.Reading{})
 			if d == nil || edi.Worst(findings) >= edi.SeverityError {
 				l.t.Fatalf("message %d is rejected: %v", i+1, findings)
 			}
@@ -94,9 +96,9 @@ func (l *ledger) receive(partner, text string) (last postingtest.Outcome) {
 }
 
 // message adds the facts of the envelope to d, the document of message i.
-func (l *ledger) message(partner string, ic *edi.Interchange, i int, d *documents.Document) postingtest.Message {
+func (l *ledger) message(partner string, ic *edi.Interchange, i int, d *model.Document) postingtest.Message {
 	m := postingtest.From(partner, d)
-	m.Stamp = documents.Stamp(ic, i)
+	m.Stamp = model.Stamp(ic, i)
 	m.Facts.Sender = dedup.SenderOf(dedup.InterchangeKey(ic, dedup.Shape{}))
 	sent, err := time.Parse("20060102", ic.Date)
 	if err != nil || ic.Syntax == edi.SyntaxXML {

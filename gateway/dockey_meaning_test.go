@@ -14,7 +14,9 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 	"github.com/edigw/edigw/internal/testkit/twin"
@@ -212,14 +214,14 @@ func TestRepeatAmongSeveralContractsIsFlagged(t *testing.T) {
 func TestAmountsOfExtensionsAddUp(t *testing.T) {
 	t.Parallel()
 	for name, lines := range map[string]int{"x09": 2, "x14": 1} {
-		_, d, _ := maptest.MapXML(t, documents.Map, meaningFiles(t, name)[0])
+		_, d, _ := maptest.MapXML(t, readers.Map, meaningFiles(t, name)[0])
 		var out bytes.Buffer
 		remarks, err := ubl.Write(&out, d)
 		if err != nil || slices.ContainsFunc(remarks, func(r ubl.Remark) bool { return r.Kind == ubl.Inconsistent }) ||
 			strings.Count(out.String(), "<cac:InvoiceLine>") != lines || len(d.Detail.Unmapped) > 0 {
 			t.Errorf("%s: %v, %v, unmapped %v in:\n%s", name, err, remarks, d.Detail.Unmapped, &out)
 		}
-		if slices.ContainsFunc(d.Breakdown().Steps, func(s documents.Step) bool { return s.Kind == documents.StepUnexplained }) {
+		if slices.ContainsFunc(d.Breakdown().Steps, func(s model.Step) bool { return s.Kind == model.StepUnexplained }) {
 			t.Errorf("%s: %+v", name, d.Breakdown().Steps)
 		}
 	}
@@ -227,7 +229,7 @@ func TestAmountsOfExtensionsAddUp(t *testing.T) {
 
 func TestCodedCashDiscountIsATerm(t *testing.T) {
 	t.Parallel()
-	_, d, _ := maptest.MapXML(t, documents.Map, meaningFiles(t, "x18", "#&#10;", "#&#10;#SKONTO#TAGE=30#PROZENT=1.00#BASISBETRAG=50.00#&#10;")[0])
+	_, d, _ := maptest.MapXML(t, readers.Map, meaningFiles(t, "x18", "#&#10;", "#&#10;#SKONTO#TAGE=30#PROZENT=1.00#BASISBETRAG=50.00#&#10;")[0])
 	var got []string
 	for _, term := range d.Detail.Invoice.Terms {
 		got = append(got, term.Type, term.Percent.String(), term.Count+term.Period)

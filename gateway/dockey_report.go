@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // keyFinding returns the finding of the document check for message i, or nil.
@@ -27,8 +27,8 @@ func (r *result) keyFinding(i int) *edi.Error {
 
 // refersBack reports whether the message corrects, cancels or copies an earlier document.
 func (m *messageResult) refersBack() bool {
-	switch documents.Revision(m.revision) {
-	case documents.RevisionReplace, documents.RevisionCancel, documents.RevisionCopy:
+	switch model.Revision(m.revision) {
+	case model.RevisionReplace, model.RevisionCancel, model.RevisionCopy:
 		return true
 	}
 	return m.corrected
@@ -36,12 +36,12 @@ func (m *messageResult) refersBack() bool {
 
 // withFindings returns the document as it is stored: with the gateway's findings, of which any may be nil. d is not
 // changed, because the transaction may be retried.
-func withFindings(d *documents.Document, found []*edi.Error) *documents.Document {
+func withFindings(d *model.Document, found []*edi.Error) *model.Document {
 	if found = slices.DeleteFunc(found, func(e *edi.Error) bool { return e == nil }); len(found) == 0 {
 		return d
 	}
 	stored := *d
-	stored.Detail.Findings = slices.Concat(d.Detail.Findings, documents.Findings(found))
+	stored.Detail.Findings = slices.Concat(d.Detail.Findings, model.Findings(found))
 	return &stored
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -33,7 +33,7 @@ type original struct {
 
 // Document implements doccheck.Originals.
 func (o *originalReader) Document(ctx context.Context, k *dedup.Key, i int, digest [32]byte,
-	owner *partners.Partner) (*documents.Document, error) {
+	owner *partners.Partner) (*model.Document, error) {
 	p, body, err := o.message(ctx, k, i, digest, owner)
 	if err != nil || body == nil {
 		return nil, err

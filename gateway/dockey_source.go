@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
@@ -35,7 +36,7 @@ func (h checkHost) Partners() []*partners.Partner {
 	return h.g.Partners()
 }
 
-func (h checkHost) JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document,
+func (h checkHost) JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *model.Document,
 ) (known, decided bool, err error) {
 	if h.g.JudgeAccounts == nil {
 		return false, false, nil
@@ -43,7 +44,7 @@ func (h checkHost) JudgeAccounts(ctx context.Context, q documents.Querier, p *pa
 	return h.g.JudgeAccounts(ctx, q, p, d)
 }
 
-func (h checkHost) NumberFormer(d *documents.Document) ([32]byte, bool) {
+func (h checkHost) NumberFormer(d *model.Document) ([32]byte, bool) {
 	return h.g.numberFormerX12(d)
 }
 
@@ -65,8 +66,8 @@ func (m partMessages) DocumentID(i int) uuid.UUID { return documentID(m.p.base, 
 
 func (m partMessages) Class(i int) *msgtype.Class { return m.p.class(i) }
 
-func (m partMessages) Revision(i int) documents.Revision {
-	return documents.Revision(m.p.results[i].revision)
+func (m partMessages) Revision(i int) model.Revision {
+	return model.Revision(m.p.results[i].revision)
 }
 
 func (m partMessages) Waived(i int) bool {
@@ -75,7 +76,7 @@ func (m partMessages) Waived(i int) bool {
 }
 
 // ParseAgain omits the partner's checks, whose rejection may have been waived.
-func (m partMessages) ParseAgain(i int) (d *documents.Document, err error) {
+func (m partMessages) ParseAgain(i int) (d *model.Document, err error) {
 	p := m.p
 	body, err := p.format.Again(p.payload, p.ic, p.read)(i)
 	if err == nil {

@@ -7,7 +7,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
+	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -17,7 +19,7 @@ const maxUnits = 5_000
 
 // namedUnit is a logistic unit in a message.
 type namedUnit struct {
-	documents.Unit
+	model.Unit
 	message int32
 }
 
@@ -26,8 +28,8 @@ var errDuplicateSSCC = fmt.Errorf("some SSCCs are already used in other despatch
 
 // noteSSCCs records the locations of the SSCCs of message i, unless the finding is off or the message is a
 // cancellation.
-func (p *part) noteSSCCs(i int, d *documents.Document) {
-	if d == nil || len(d.Units()) == 0 || d.Revision() == documents.RevisionCancel || checks.Of(p.owner.Policy.Checks, documents.CodeElsewhere) == checks.Off {
+func (p *part) noteSSCCs(i int, d *model.Document) {
+	if d == nil || len(d.Units()) == 0 || d.Revision() == model.RevisionCancel || checks.Of(p.owner.Policy.Checks, model.CodeElsewhere) == checks.Off {
 		return
 	}
 	for _, u := range d.Units() {
@@ -68,13 +70,13 @@ func (pl *plan) checkSSCCs() error {
 			continue
 		}
 		p.reportOverlaps(r.checked.Overlaps)
-		if pl.ruling != nil || checks.Of(p.owner.Policy.Checks, documents.CodeElsewhere) != checks.Refuse {
+		if pl.ruling != nil || checks.Of(p.owner.Policy.Checks, model.CodeElsewhere) != checks.Refuse {
 			continue
 		}
 		for i, found := range p.duplicateSSCCs {
 			errs := slices.Clone(p.errs[i])
 			for _, e := range found {
-				errs = append(errs, documents.Refuse(p.ic.Syntax, e))
+				errs = append(errs, mapping.Refuse(p.ic.Syntax, e))
 			}
 			p.results[i] = p.rejectMessage(i, errs...)
 			refused = true

@@ -13,6 +13,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -95,9 +96,9 @@ func TestLookupReturnsLinkedInvoicesAndASampleOfThePartners(t *testing.T) {
 	t.Parallel()
 	r, _ := decideCrowd(t, true, 20, nil)
 	r.exec(`update document set links[1] = 0 where supplier_id = 'V15'`) // another version
-	message := &documents.Document{Class: documents.ClassInvoice, TypeCode: "380", Number: "1001", OrderReference: "4500000017"}
+	message := &model.Document{Class: model.ClassInvoice, TypeCode: "380", Number: "1001", OrderReference: "4500000017"}
 	message.Supplier.Name = "Newcomer"
-	message.Totals.Payable = documents.NumberOf(decimal.NewFromInt(1))
+	message.Totals.Payable = model.NumberOf(decimal.NewFromInt(1))
 	for partner, want := range map[string]int{"acme": 2 + documents.UnlinkedSample + 1, "bolt": 2} {
 		var found []string
 		var b pgx.Batch

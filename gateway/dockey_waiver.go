@@ -9,8 +9,9 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/segments"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // A partner's checks may reject a document that was posted before they were tightened. A repeat of it must still be
@@ -35,11 +36,11 @@ func (p *part) noteWaivable(i int, found []*edi.Error) {
 
 // formerlyGeneric returns the generic form of a message that its mapper rejects, if it could have been posted in that
 // form before its type was mapped for the partner. Otherwise it returns nil.
-func formerlyGeneric(p *part, i int, b *edi.Body) *documents.Document {
+func formerlyGeneric(p *part, i int, b *edi.Body) *model.Document {
 	if !msgtype.WasGeneric(p.ic.Messages[i].Type.Type) {
 		return nil
 	}
-	d, _ := documents.Generic(p.ic, i, b)
+	d, _ := segments.Generic(p.ic, i, b)
 	return d
 }
 

@@ -15,8 +15,8 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/postgres/embeddedpg"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/migrations"
 	"github.com/edigw/edigw/partners"
@@ -40,7 +40,7 @@ func Example() {
 	duplicates.Start()
 	defer duplicates.Stop()
 	g := &gateway.Gateway{
-		Pool: pool, Log: log, Formats: formats.All(nil), Handlers: documents.Handlers(),
+		Pool: pool, Log: log, Formats: formats.All(nil), Handlers: readers.Handlers(),
 		Numbers: &journal.Numbers{Pool: pool}, Later: duplicates,
 		Senders:        func(edi.Party) []*partners.Partner { return []*partners.Partner{acme} },
 		MaySpeakFor:    func(sender, owner *partners.Partner) bool { return sender == owner },

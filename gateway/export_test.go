@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // RefersBack reports whether d gets the finding original-not-found if it is posted without a match.
-func RefersBack(d *documents.Document) bool {
-	m := messageResult{revision: uint8(d.Revision()), corrected: documents.IsCorrectedInvoice(d.TypeCode)}
+func RefersBack(d *model.Document) bool {
+	m := messageResult{revision: uint8(d.Revision()), corrected: model.IsCorrectedInvoice(d.TypeCode)}
 	return m.refersBack()
 }
 

@@ -34,6 +34,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/platform/lru"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
@@ -64,12 +66,12 @@ type Gateway struct {
 	Pool     *pgxpool.Pool
 	Notices  *Notices // collects warnings on Pool's connections; may be nil unless replication is synchronous
 	Formats  []Format
-	Handlers []documents.Handler
+	Handlers []mapping.Handler
 	Log      *slog.Logger
 
 	// JudgeAccounts, if not nil, reports whether the bank accounts of an invoice are known for its supplier. It is asked
 	// until it has accepted them, and may only read through q. If it does not decide, an account is known once it is used.
-	JudgeAccounts func(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document) (known, decided bool, err error)
+	JudgeAccounts func(ctx context.Context, q documents.Querier, p *partners.Partner, d *model.Document) (known, decided bool, err error)
 
 	// Partners, if not nil, returns all partners, so that none can introduce a bank account in the name of another.
 	Partners func() []*partners.Partner

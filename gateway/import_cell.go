@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // maxCellBytes exceeds the longest value of any column.
@@ -154,13 +154,13 @@ func typeCodeOf(class, s string) (string, error) {
 	messageType, _, _ := strings.Cut(code, " ")
 	valid, expected := documentTypeCode.MatchString(code), ""
 	switch class {
-	case documents.ClassInvoice:
+	case model.ClassInvoice:
 		valid = valid && code != "351"
 		expected = "a UNCL 1001 code, such as 380 for an invoice (also in X12) or 381 for a credit note"
-	case documents.ClassDespatch:
+	case model.ClassDespatch:
 		valid = valid && code != "380" && code != "381"
 		expected = "a UNCL 1001 code, such as 351 for a despatch advice (also in X12)"
-	case documents.ClassGeneric:
+	case model.ClassGeneric:
 		valid = genericTypeCode.MatchString(code)
 		expected = "the message type, followed in EDIFACT by the BGM code, such as ORDERS 220"
 	default:

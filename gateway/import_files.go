@@ -12,8 +12,9 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/inbound/admission"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -250,7 +251,7 @@ func (x *FileImport) readDocuments(ctx context.Context, p *part) (read importedD
 	origin := p.origin()
 	err = x.g.scanStored(admission.WithReadMode(ctx, admission.BackgroundRead), p, func(i int, b *edi.Body) error {
 		doc, found, failure := x.g.mapMessage(p, i, b)
-		sound, found := documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
+		sound, found := mapping.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
 		if failure != nil {
 			x.g.Log.Error("handler failed", "partner", p.owner.ID, "message_id", p.key.ID, "err", failure)
 		}
@@ -306,7 +307,7 @@ func syntaxRejection(ic *edi.Interchange) string {
 }
 
 // mapRejected returns what can be read of a message that its mapper or the partner's guide rejects, or nil.
-func (g *Gateway) mapRejected(p *part, i int, b *edi.Body) *documents.Document {
+func (g *Gateway) mapRejected(p *part, i int, b *edi.Body) *model.Document {
 	owner, lenient := *p.owner, *p
 	owner.Policy.Guides = nil
 	lenient.owner, lenient.keepRejected = &owner, true

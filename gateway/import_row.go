@@ -10,8 +10,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -107,7 +107,7 @@ type importEntry struct {
 	key     dedup.Ref
 	digest  *[32]byte
 	guards  [][32]byte
-	markers [][32]byte // see documents.Former.MarkerKey and SpellingKey
+	markers [][32]byte // see model.Former.MarkerKey and SpellingKey
 	at      time.Time  // when it was received
 	window  time.Duration
 }
@@ -305,7 +305,7 @@ var importTransports = []string{"as2", "as4", "http"}
 // document builds the document keys of a document: one if the row names the issuer, otherwise one for each form in
 // which a document can identify the partner.
 func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
-	f := documents.Former{Class: row.Class, TypeCode: row.Type, Number: row.Number}
+	f := model.Former{Class: row.Class, TypeCode: row.Type, Number: row.Number}
 	if !slices.Contains(msgtype.ClassNames(), row.Class) {
 		return rowFault("class", "must be one of %s, not %q", strings.Join(msgtype.ClassNames(), ", "), row.Class)
 	}
@@ -330,7 +330,7 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 	case "0060", "60", "DUNS", "D-U-N-S":
 		row.Issuer, row.IssuerScheme = padded(row.Issuer, 9), "0060"
 	}
-	issuers := []documents.Identifier{{Value: row.Issuer, Scheme: row.IssuerScheme}}
+	issuers := []model.Identifier{{Value: row.Issuer, Scheme: row.IssuerScheme}}
 	switch {
 	case row.Issuer != "":
 	case row.IssuerScheme != "":
@@ -340,11 +340,11 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 	default:
 		issuers = nil
 		for _, id := range p.Identifiers {
-			issuers = append(issuers, documents.IssuerForms(id.Qualifier, id.ID)...)
+			issuers = append(issuers, model.IssuerForms(id.Qualifier, id.ID)...)
 		}
 	}
 	if k.markers = [][32]byte{f.MarkerKey()}; row.Issuer == "" {
-		issuers = append(issuers, documents.Identifier{}) // any issuer; the other forms serve the previous release
+		issuers = append(issuers, model.Identifier{}) // any issuer; the other forms serve the previous release
 	} else {
 		f.Issuer = issuers[0]
 		k.markers = append(k.markers, f.SpellingKey())
@@ -355,7 +355,7 @@ func (k *importEntry) document(row *ImportRow, p *partners.Partner) error {
 	}
 	for _, issued := range readings(row.Date) { // 03/04/2026 has two, and a year none
 		f.IssueDate = issued.Format(time.DateOnly)
-		f.Issuer = documents.Identifier{Value: row.Issuer, Scheme: row.IssuerScheme}
+		f.Issuer = model.Identifier{Value: row.Issuer, Scheme: row.IssuerScheme}
 		k.guards = append(k.guards, doccheck.DatedKey(f))
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -120,7 +121,7 @@ func (g *Gateway) isNewWithoutOriginal(ctx context.Context, in *deliveryState, p
 // mayRenumber reports whether one of the given messages of p may be a renumbered resend of an original whose payload is gone:
 // it has the class, date and total of a document that was posted under k, or is not dated after an imported file.
 func (g *Gateway) mayRenumber(ctx context.Context, p *part, k *dedup.Key, messages []int) (bool, error) {
-	outline := func(d documents.Profile) [3]string {
+	outline := func(d model.Profile) [3]string {
 		return [...]string{d.Class, d.IssueDate, d.Total().Decimal().String()}
 	}
 	posted := map[[3]string]bool{}

@@ -8,7 +8,8 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -28,7 +29,7 @@ func TestDeferredMessagesAreOnlyCheckedBeforeTheReceipt(t *testing.T) {
 	var checkOnly []bool
 	for n := range r.Handlers {
 		inner := r.Handlers[n].Map
-		r.Handlers[n].Map = func(ic *edi.Interchange, i int, b *edi.Body, by *documents.Reading) (*documents.Document, []*edi.Error) {
+		r.Handlers[n].Map = func(ic *edi.Interchange, i int, b *edi.Body, by *mapping.Reading) (*model.Document, []*edi.Error) {
 			checkOnly = append(checkOnly, by.CheckOnly)
 			return inner(ic, i, b, by)
 		}

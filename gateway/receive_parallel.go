@@ -4,8 +4,9 @@ import (
 	"sync"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (
@@ -18,7 +19,7 @@ const (
 // mappedMessage is a message that was mapped ahead of its turn. doc is nil unless the message is valid.
 type mappedMessage struct {
 	index    int
-	doc      *documents.Document
+	doc      *model.Document
 	findings []*edi.Error
 	identity doccheck.Identity
 }
@@ -141,7 +142,7 @@ func (g *Gateway) mapRuns(payload *edi.Payload, p part, queue <-chan *mappingRun
 
 func (g *Gateway) mapIfValid(p *part, i int, b *edi.Body) mappedMessage {
 	doc, found, err := g.mapMessage(p, i, b)
-	doc, found = documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
+	doc, found = mapping.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
 	if err != nil || doc == nil || edi.Worst(found) >= edi.SeverityError {
 		return mappedMessage{index: i}
 	}

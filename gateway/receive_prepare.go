@@ -14,8 +14,10 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/segments"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // prepareInterchanges does the CPU work that the expected verdicts need, without holding a database connection: it
@@ -269,7 +271,7 @@ func (p *part) rejectUnterminatedBefore(i int) error {
 }
 
 // keep records the result of the next message.
-func (p *part) keep(j messageResult, doc *documents.Document, id doccheck.Identity) error {
+func (p *part) keep(j messageResult, doc *model.Document, id doccheck.Identity) error {
 	if j.status == dedup.Posted && !j.checkedOnly {
 		p.noteSSCCs(len(p.results), doc)
 	}
@@ -296,14 +298,14 @@ func (p *part) hasSyntaxError(i int) bool {
 }
 
 // resultOf returns the result of a valid message.
-func (p *part) resultOf(doc *documents.Document) messageResult {
+func (p *part) resultOf(doc *model.Document) messageResult {
 	return messageResult{status: dedup.Posted, revision: uint8(doc.Revision()), class: p.classIndex(doc.Class), mapped: true,
-		corrected: documents.IsCorrectedInvoice(doc.TypeCode)}
+		corrected: model.IsCorrectedInvoice(doc.TypeCode)}
 }
 
 // classifyMessage validates and maps message i. A panic in the handler is a permanent local failure, and makes the
-// message a dead letter. For checkOnly, see documents.Reading.CheckOnly.
-func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body, checkOnly bool) (messageResult, *documents.Document) {
+// message a dead letter. For checkOnly, see mapping.Reading.CheckOnly.
+func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body, checkOnly bool) (messageResult, *model.Document) {
 	m := &p.ic.Messages[i]
 	if p.tooMany || p.hasSyntaxError(i) { // tooMany rejects the whole interchange
 		return p.rejectMessage(i), nil
@@ -319,7 +321,7 @@ func (g *Gateway) classifyMessage(p *part, i int, b *edi.Body, checkOnly bool) (
 			Text: "The message was stored, but an internal error prevented its processing.", Location: b.Start()}})
 		return messageResult{status: dedup.DeadMsg}, nil
 	}
-	sound, errs := documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
+	sound, errs := mapping.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
 	if checkOnly && sound == nil && doc != nil { // the rejection may be waived, which depends on the document's identity
 		return g.classifyMessage(p, i, b, false)
 	}
@@ -375,13 +377,13 @@ func (p *part) onlyUnsupported() bool {
 }
 
 // mapMessage runs the handler for the message's type. The caller applies the partner's policy to the findings with
-// documents.Judge.
-func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (*documents.Document, []*edi.Error, error) {
+// mapping.Judge.
+func (g *Gateway) mapMessage(p *part, i int, b *edi.Body) (*model.Document, []*edi.Error, error) {
 	return g.runHandler(p, i, b, false, p.owner.Policy.OptIn)
 }
 
-// runHandler is mapMessage with the choice of documents.Reading.CheckOnly, and of the opt-in classes to map.
-func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool, optIn []string) (doc *documents.Document, errs []*edi.Error, err error) {
+// runHandler is mapMessage with the choice of mapping.Reading.CheckOnly, and of the opt-in classes to map.
+func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool, optIn []string) (doc *model.Document, errs []*edi.Error, err error) {
 	defer func() {
 		if e := recover(); e != nil {
 			err = fmt.Errorf("panic: %v\n%s", e, debug.Stack())
@@ -400,7 +402,7 @@ func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool, optIn 
 	}
 	for n := range g.Handlers {
 		if h := &g.Handlers[n]; h.Type == m.Type.Type && (!h.OptIn || msgtype.ClassOf(h.Class).ChosenBy(optIn)) {
-			by := documents.Reading{Roles: p.owner.Policy.Roles, Checks: p.owner.Policy.Checks, CheckOnly: checkOnly, KeepRejected: p.keepRejected}
+			by := mapping.Reading{Roles: p.owner.Policy.Roles, Checks: p.owner.Policy.Checks, CheckOnly: checkOnly, KeepRejected: p.keepRejected}
 			if guided {
 				doc, errs = p.format.MapGuided(guides, p.ic, i, b, by, h.Map)
 			} else {
@@ -411,15 +413,15 @@ func (g *Gateway) runHandler(p *part, i int, b *edi.Body, checkOnly bool, optIn 
 	}
 	switch {
 	case guided:
-		doc, errs = p.format.MapGuided(guides, p.ic, i, b, documents.Reading{Roles: p.owner.Policy.Roles},
-			func(ic *edi.Interchange, i int, b *edi.Body, _ *documents.Reading) (*documents.Document, []*edi.Error) {
-				return documents.Generic(ic, i, b)
+		doc, errs = p.format.MapGuided(guides, p.ic, i, b, mapping.Reading{Roles: p.owner.Policy.Roles},
+			func(ic *edi.Interchange, i int, b *edi.Body, _ *mapping.Reading) (*model.Document, []*edi.Error) {
+				return segments.Generic(ic, i, b)
 			})
 	case checkOnly:
-		doc, errs = documents.CheckGeneric(p.ic, i, b)
+		doc, errs = segments.CheckGeneric(p.ic, i, b)
 		return doc, errs, nil
 	default:
-		doc, errs = documents.Generic(p.ic, i, b)
+		doc, errs = segments.Generic(p.ic, i, b)
 	}
 	if doc != nil && p.format.Nest != nil {
 		err = p.format.Nest(p.ic, i, b, p.read, doc)
@@ -439,7 +441,7 @@ func documentID(base uuid.UUID, i int) uuid.UUID {
 const collectSegments = 250_000
 
 // documentsOf parses and maps the given messages again, and calls each for every document.
-func (g *Gateway) documentsOf(p *part, messages []int32, each func(i int, d *documents.Document) error) error {
+func (g *Gateway) documentsOf(p *part, messages []int32, each func(i int, d *model.Document) error) error {
 	again := p.format.Again(p.payload, p.ic, p.read)
 	for _, m := range messages {
 		i := int(m)
@@ -451,7 +453,7 @@ func (g *Gateway) documentsOf(p *part, messages []int32, each func(i int, d *doc
 			return fmt.Errorf("reread %s: %w", p.key.ID, err)
 		}
 		doc, found, err := g.mapMessage(p, i, b)
-		doc, _ = documents.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
+		doc, _ = mapping.Judge(p.owner.Policy.Checks, p.ic.Syntax, doc, found)
 		if err != nil || doc == nil {
 			return errors.Join(fmt.Errorf("mapping message %d of %s gave a different result on the second pass", i, p.key.ID), err)
 		}
@@ -474,7 +476,7 @@ func (g *Gateway) documentNumbers(p *part, messages []int) ([]string, error) {
 		}
 		list = append(list, numberOf(p, i))
 	}
-	err := g.documentsOf(p, unknown, func(_ int, d *documents.Document) error {
+	err := g.documentsOf(p, unknown, func(_ int, d *model.Document) error {
 		list = append(list, d.Number)
 		return nil
 	})

@@ -14,10 +14,10 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -96,15 +96,15 @@ type part struct {
 	retained           bool      // the mapped documents are kept in docs
 	base               uuid.UUID // seed of the document IDs
 	results            []messageResult
-	classes            []*msgtype.Class      // indexed by messageResult.class
-	ids                doccheck.Identities   // parallel to results
-	docs               []*documents.Document // parallel to results, if retained
-	errs               map[int][]*edi.Error  // mapping findings by message, in addition to ic.MessageErrors
-	referenceConflicts []int                 // messages rejected because their reference is already used
-	units              []namedUnit           // SSCCs to check against other despatch advices
-	tooMany            bool                  // too many messages are rejected to keep their findings
-	listed             []string              // document numbers of the first messages
-	natures            []msgtype.Nature      // parallel to listed
+	classes            []*msgtype.Class     // indexed by messageResult.class
+	ids                doccheck.Identities  // parallel to results
+	docs               []*model.Document    // parallel to results, if retained
+	errs               map[int][]*edi.Error // mapping findings by message, in addition to ic.MessageErrors
+	referenceConflicts []int                // messages rejected because their reference is already used
+	units              []namedUnit          // SSCCs to check against other despatch advices
+	tooMany            bool                 // too many messages are rejected to keep their findings
+	listed             []string             // document numbers of the first messages
+	natures            []msgtype.Nature     // parallel to listed
 	arrival            Arrival
 	number             string // control reference of the functional acknowledgement
 	advice             string // control reference of the application advice, once leased
@@ -116,7 +116,7 @@ type part struct {
 
 	findingAdvices findingAdvices
 
-	keepRejected bool // see documents.Reading.KeepRejected
+	keepRejected bool // see mapping.Reading.KeepRejected
 
 	failure *Diagnosis // why the first dead message failed
 
@@ -139,11 +139,11 @@ type part struct {
 // 999,999 messages.
 type messageResult struct {
 	status   dedup.Fate // Posted means valid
-	revision uint8      // documents.Revision
+	revision uint8      // model.Revision
 	class    uint8      // index into part.classes, if mapped is set
 
 	mapped      bool // it has a document
-	checkedOnly bool // the document was mapped with documents.Reading.CheckOnly, and cannot be posted
+	checkedOnly bool // the document was mapped with mapping.Reading.CheckOnly, and cannot be posted
 
 	unsupported  bool // the partner may not send this type
 	corrected    bool // its type is "corrected invoice"
@@ -175,7 +175,7 @@ func (p *part) addFindings(i int, errs []*edi.Error) {
 }
 
 // doc returns the document of message i, or nil if it is not retained.
-func (p *part) doc(i int) *documents.Document {
+func (p *part) doc(i int) *model.Document {
 	if i < len(p.docs) {
 		return p.docs[i]
 	}

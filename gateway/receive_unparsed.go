@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // An unparsed file is an interchange with one message. Its key combines its digest with the transport ID, so the
@@ -140,8 +139,8 @@ func (p *part) isUnparsed() bool { return p.ic.Syntax == msgtype.FileSyntax }
 
 // unparsedDocument returns the document of a file. Its content digest is that of the key, because the document check would
 // otherwise absorb the same bytes under a new transport ID.
-func (p *part) unparsedDocument() *documents.Document {
-	d := &documents.Document{Class: documents.ClassGeneric, TypeCode: msgtype.File, MessageType: msgtype.File}
+func (p *part) unparsedDocument() *model.Document {
+	d := &model.Document{Class: model.ClassGeneric, TypeCode: msgtype.File, MessageType: msgtype.File}
 	identity := sha256.Sum256([]byte(p.key.ID))
 	model.SetDigests(d, identity, identity)
 	return d

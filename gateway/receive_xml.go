@@ -9,7 +9,6 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // AddressesOf returns the forms in which an SBDH identifier may be configured: under its ISO 6523 scheme, and under
@@ -59,7 +58,7 @@ func (g *Gateway) checkReceiver(p *part, addressee edi.Party) {
 
 // addresseeOf returns the electronic address of the buyer (BT-49) or, in an order or a self-billed invoice, of the
 // supplier, unless that is missing or an e-mail address.
-func addresseeOf(d *documents.Document) edi.Party {
+func addresseeOf(d *model.Document) edi.Party {
 	role := "buyer"
 	if msgtype.ClassOf(d.Class).FromBuyer() || model.IsSelfBilled(d) {
 		role = "supplier"

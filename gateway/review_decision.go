@@ -9,8 +9,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/approval"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Choice is an operator's decision on a drift alert.
@@ -217,12 +217,12 @@ type Ruling struct {
 	Reversals int `json:"reversals,omitempty"`
 
 	// Differences is set by a dry run. It is the change in the sum owed for live invoices, for each currency.
-	Differences []documents.Money `json:"difference_amounts,omitempty"`
+	Differences []model.Money `json:"difference_amounts,omitempty"`
 
 	// OnlyCopies is set by a dry run of a refusal. It counts the refused documents that exist in no other version.
 	OnlyCopies int `json:"only_copies,omitempty"`
 	// OnlyCopyAmounts is the sum of the invoices among them, for each currency.
-	OnlyCopyAmounts []documents.Money `json:"only_copy_amounts,omitempty"`
+	OnlyCopyAmounts []model.Money `json:"only_copy_amounts,omitempty"`
 
 	// Ended names the first five of the documents that Replaced counts.
 	Ended []EndedDocument `json:"superseded_documents,omitempty"`

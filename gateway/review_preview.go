@@ -11,8 +11,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
@@ -99,8 +99,8 @@ func (g *Gateway) nextControlNumber(ctx context.Context, p *part) (string, error
 type Carried struct {
 	Interchange, Index int // zero-based positions of the interchange and the message
 	Type               string
-	Reference          string              // see edi.Interchange.MessageReference
-	Document           *documents.Document // nil if the message could not be mapped
+	Reference          string          // see edi.Interchange.MessageReference
+	Document           *model.Document // nil if the message could not be mapped
 }
 
 // Carries reads a payload with the partner's current settings, as Decide would, and passes every message to the

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/later"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -48,7 +49,7 @@ func namesOf(list []NamedDocument) (n Names) {
 }
 
 // issuerName returns the name of a document's issuer, or else its identifier.
-func issuerName(d *documents.Document) string {
+func issuerName(d *model.Document) string {
 	if msgtype.ClassOf(d.Class).FromBuyer() {
 		return cmp.Or(d.Buyer.Name, d.Issuer.Value)
 	}
@@ -82,7 +83,7 @@ func (g *Gateway) readSubject(ctx context.Context, a *dedup.Alert, k *dedup.Key,
 	if err != nil {
 		return nil, err
 	}
-	return s, g.eachHeldDocument(ctx, a.Partner, v, wanted, func(index int, held *documents.Document) {
+	return s, g.eachHeldDocument(ctx, a.Partner, v, wanted, func(index int, held *model.Document) {
 		if a.Kind == dedup.KindDocument && held.Class != a.HeldClass() { // another alert's
 			return
 		}
@@ -131,7 +132,7 @@ var errEnoughSubjects = errors.New("enough messages have been mapped")
 
 // eachHeldDocument passes the first wanted documents of a stored payload to each.
 func (g *Gateway) eachHeldDocument(ctx context.Context, partner string, v *dedup.Variant, wanted func(index int) bool,
-	each func(index int, d *documents.Document)) error {
+	each func(index int, d *model.Document)) error {
 	mapped := 0
 	err := g.CarriedBy(ctx, partner, v, wanted, func(m Carried) error {
 		if m.Document != nil {
@@ -164,7 +165,7 @@ func (g *Gateway) NamesIn(ctx context.Context, l Letter) (Names, error) {
 		return Names{}, nil
 	}
 	var list []NamedDocument
-	err = g.eachHeldDocument(ctx, l.Partner, v, differingMessages(k, v), func(_ int, d *documents.Document) {
+	err = g.eachHeldDocument(ctx, l.Partner, v, differingMessages(k, v), func(_ int, d *model.Document) {
 		list = append(list, NamedDocument{Number: d.Number, Issuer: issuerName(d)})
 	})
 	return namesOf(list), err

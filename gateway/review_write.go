@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
@@ -36,7 +37,7 @@ func (x *decisionTask) cancelOmitted(tx *pgtx.Tx) (events []outbox.Event) {
 		}
 	}
 	if x.result.Cancelled = len(ids); len(ids) > 0 {
-		documents.QueueCancel(tx.Batch, x.ref.Partner, ids, x.alert.ID, documents.StampOfDecision, documents.Stamp(x.in.parts[0].ic, 0))
+		documents.QueueCancel(tx.Batch, x.ref.Partner, ids, x.alert.ID, documents.StampOfDecision, model.Stamp(x.in.parts[0].ic, 0))
 	}
 	return events
 }

@@ -18,10 +18,12 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
@@ -74,9 +76,9 @@ func newRigOn(t testing.TB, pool *pgxpool.Pool) *rig {
 		Wait:  5 * time.Minute, // a test of this timeout sets its own
 		NewID: func() uuid.UUID { return uuid.Must(uuid.NewV7()) },
 	}
-	for _, h := range documents.Handlers() {
+	for _, h := range readers.Handlers() {
 		inner := h.Map
-		h.Map = func(ic *edi.Interchange, i int, b *edi.Body, by *documents.Reading) (*documents.Document, []*edi.Error) {
+		h.Map = func(ic *edi.Interchange, i int, b *edi.Body, by *mapping.Reading) (*model.Document, []*edi.Error) {
 			d, errs := inner(ic, i, b, by)
 			if d != nil && r.fail != nil && r.fail(d.Number) {
 				panic("this handler fails on " + d.Number)

@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // chainItems is the number of an order's items that a page lists.
@@ -31,7 +31,7 @@ func (v *visit) chain(path string, current uuid.UUID, class string) (chainView, 
 
 // Unlinked reports whether the page shows an invoice that cites no order, although the partner has orders.
 func (c chainView) Unlinked() bool {
-	return c.Active && c.Class == documents.ClassInvoice && len(c.Orders)+len(c.MissingOrders) == 0
+	return c.Active && c.Class == model.ClassInvoice && len(c.Orders)+len(c.MissingOrders) == 0
 }
 
 // IsCurrent reports whether d is what the page shows.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/accounts"
@@ -56,7 +57,7 @@ func (v *visit) documentDownload() error {
 	}
 	format := cmp.Or(v.field("format"), "json")
 	var invoice api.Invoice
-	if format != "original" && format != "erp" && d.Class == documents.ClassInvoice && v.checksPayments() {
+	if format != "original" && format != "erp" && d.Class == model.ClassInvoice && v.checksPayments() {
 		if invoice, err = get[api.Invoice](v, at("invoices", id)); err != nil {
 			return err
 		}
@@ -95,7 +96,7 @@ func (v *visit) documentDownload() error {
 
 // documentKind names the type of a document, such as "Credit note".
 func documentKind(class, typeCode string) string {
-	if text, err := textOf("documents.type." + typeCode); err == nil && class == documents.ClassInvoice {
+	if text, err := textOf("documents.type." + typeCode); err == nil && class == model.ClassInvoice {
 		return text
 	}
 	return wordOf("messages.class", class)
@@ -110,7 +111,7 @@ func (v *visit) documentAttachment() error {
 
 // documentPDFs lists the PDFs that the page offers. There are none once the document's message has been purged.
 func (v *visit) documentPDFs(d *documents.Stored) ([]api.DocumentPDF, error) {
-	if !api.SeesDocuments(v.who) || !v.who.Role.AtLeast(accounts.Consumer) || !documents.FormatOf(d.MessageType).IsXML() {
+	if !api.SeesDocuments(v.who) || !v.who.Role.AtLeast(accounts.Consumer) || !model.FormatOf(d.MessageType).IsXML() {
 		return nil, nil
 	}
 	page, err := get[api.Page[api.DocumentPDF]](v, at("documents", d.ID, "pdfs"))

@@ -5,12 +5,12 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // TaxCategory names a code of UNTDID 5305. X12 has other codes, which are shown as they are.
 func (d documentView) TaxCategory(code string) string {
-	if documents.FormatOf(d.MessageType) == documents.FormatX12 {
+	if model.FormatOf(d.MessageType) == model.FormatX12 {
 		return code
 	}
 	return cmp.Or(locale.Optional("tax_category."+code), code)

@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -116,7 +117,7 @@ func (v *visit) addContext(view *documentView) (err error) {
 	if view.OrderInQuestion() {
 		view.Chain.Reasons = payment.Reasons
 	}
-	if view.Class == documents.ClassInvoice && v.checksPayments() {
+	if view.Class == model.ClassInvoice && v.checksPayments() {
 		if view.Invoice, err = v.invoiceSummary(view.ID); err != nil {
 			return err
 		}

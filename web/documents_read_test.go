@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -17,7 +17,7 @@ func TestLargeReadsGet503WhileTheMemoryIsInUse(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.Gateway.Memory, r.Gateway.Wait = 2<<20, time.Millisecond // every counted read is oversized
-	ids := r.Stock("acme", 2, func(i int, d *documents.Document) {
+	ids := r.Stock("acme", 2, func(i int, d *model.Document) {
 		if i == 1 {
 			d.Lines[0].Description = strings.Repeat("x", 2<<20)
 		}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -58,8 +58,8 @@ func TestDocumentPagesAndDownloads(t *testing.T) {
 		}
 	}
 
-	long := at("documents", r.Stock("acme", 1, func(_ int, d *documents.Document) {
-		d.Lines = append(make([]documents.Line, documentRows), d.Lines...)
+	long := at("documents", r.Stock("acme", 1, func(_ int, d *model.Document) {
+		d.Lines = append(make([]model.Line, documentRows), d.Lines...)
 		d.LineCount = len(d.Lines)
 	})[0])
 	if a := shows(long, http.StatusOK, `id="all"`, "1.00 EUR"); strings.Contains(a.Body, "Coffee") {
@@ -92,7 +92,7 @@ func TestIssueDatesAloneSelectDocuments(t *testing.T) {
 	// The offsets lie on both sides of the limits of the index for documents that arrive early or late.
 	offsets := []int{-400, -6, -5, -4, -3, 0, 1, 2, 3, 400}
 	days := make([]string, 230)
-	r.Stock("acme", len(days), func(i int, d *documents.Document) {
+	r.Stock("acme", len(days), func(i int, d *model.Document) {
 		days[i] = day(offsets[i%len(offsets)])
 		d.IssueDate, d.Lines = days[i], nil
 	})
@@ -122,7 +122,7 @@ func TestIssueDatesAloneSelectDocuments(t *testing.T) {
 
 func TestPackageTreeListsEveryPackageOnce(t *testing.T) {
 	t.Parallel()
-	var packages []documents.Package
+	var packages []model.Package
 	if err := json.Unmarshal([]byte(`[{"type":"a"},{"type":"b","parent":3},{"type":"c","parent":1},{"type":"d","parent":5},
 		{"type":"e","parent":4},{"type":"f","parent":99}]`), &packages); err != nil {
 		t.Fatal(err)
@@ -134,7 +134,7 @@ func TestPackageTreeListsEveryPackageOnce(t *testing.T) {
 		}
 		return text
 	}
-	if got := show(packageTree(packages, []int{1, 2, 3, 4, 5, 6}, []documents.Line{{Package: 2}, {}, {Package: 7}})); got != "a(c(b*()))f()d(e())" {
+	if got := show(packageTree(packages, []int{1, 2, 3, 4, 5, 6}, []model.Line{{Package: 2}, {}, {Package: 7}})); got != "a(c(b*()))f()d(e())" {
 		t.Error(got)
 	}
 }

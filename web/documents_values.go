@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // statedValue is one entry of a document's detail. Name is its place in the JSON form, in words.
@@ -19,30 +19,30 @@ func (d documentView) HeaderValues() ([]statedValue, error) {
 	detail.Findings, detail.Validation, detail.Tree = nil, nil, nil
 	return statedValues(struct {
 		Function string `json:"function,omitempty"`
-		documents.Detail
-		Totals   documents.Totals    `json:"totals,omitzero"`
-		Packages []documents.Package `json:"packages,omitempty"`
+		model.Detail
+		Totals   model.Totals    `json:"totals,omitzero"`
+		Packages []model.Package `json:"packages,omitempty"`
 	}{d.Function, detail, d.Totals, d.Packages})
 }
 
 // Priced reports whether the table of lines has columns for prices, taxes and amounts.
 func (d documentView) Priced() bool {
-	return d.Class == documents.ClassInvoice || d.Detail.Order != nil
+	return d.Class == model.ClassInvoice || d.Detail.Order != nil
 }
 
 // LineValues lists the detail of a line, and those of its own values that the table of lines has no place for.
-func (d documentView) LineValues(l *documents.Line) ([]statedValue, error) {
-	var rest documents.Line
+func (d documentView) LineValues(l *model.Line) ([]statedValue, error) {
+	var rest model.Line
 	switch {
 	case !d.Priced():
-		rest = documents.Line{Price: l.Price, PriceBasis: l.PriceBasis, PriceUnit: l.PriceUnit, NetAmount: l.NetAmount,
+		rest = model.Line{Price: l.Price, PriceBasis: l.PriceBasis, PriceUnit: l.PriceUnit, NetAmount: l.NetAmount,
 			TaxCategory: l.TaxCategory, TaxRate: l.TaxRate}
 	case !l.PriceBasis.Valid():
 		rest.PriceUnit = l.PriceUnit
 	}
 	return statedValues(struct {
-		documents.Line
-		*documents.LineDetail
+		model.Line
+		*model.LineDetail
 	}{rest, l.Detail})
 }
 

@@ -41,16 +41,16 @@ func TestDocumentPageShowsEveryStatedValue(t *testing.T) {
 
 func TestLineValuesHaveWhatTheTableOmits(t *testing.T) {
 	t.Parallel()
-	line := &documents.Line{Price: model.NewNumber(25, 0), PriceUnit: "KGM", TaxCategory: "S", Detail: &documents.LineDetail{Action: "1"}}
+	line := &model.Line{Price: model.NewNumber(25, 0), PriceUnit: "KGM", TaxCategory: "S", Detail: &model.LineDetail{Action: "1"}}
 	for class, want := range map[string]string{
-		documents.ClassInvoice:  "[{ price unit: KGM · action: 1}]",
-		documents.ClassDespatch: "[{ price: 25 · price unit: KGM · tax category: S · action: 1}]",
+		model.ClassInvoice:  "[{ price unit: KGM · action: 1}]",
+		model.ClassDespatch: "[{ price: 25 · price unit: KGM · tax category: S · action: 1}]",
 	} {
-		view := documentView{Stored: &documents.Stored{Document: documents.Document{Class: class}}}
+		view := documentView{Stored: &documents.Stored{Document: model.Document{Class: class}}}
 		if got, err := view.LineValues(line); err != nil || fmt.Sprint(got) != want {
 			t.Errorf("%s: got %v, %v, want %s", class, got, err, want)
 		}
-		if got, err := view.LineValues(&documents.Line{No: "1"}); err != nil || len(got) > 0 {
+		if got, err := view.LineValues(&model.Line{No: "1"}); err != nil || len(got) > 0 {
 			t.Errorf("%s: a plain line has %v, %v", class, got, err)
 		}
 	}

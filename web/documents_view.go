@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -19,8 +20,8 @@ const maxPackageDepth = 8
 // documentView is a document prepared for its page.
 type documentView struct {
 	*documents.Stored
-	Rows      []documents.BreakdownLine
-	Steps     []documents.Step
+	Rows      []model.BreakdownLine
+	Steps     []model.Step
 	Tree      []*packageNode
 	Truncated bool // there are rows on other pages
 	Range     docread.Range
@@ -42,8 +43,8 @@ type documentView struct {
 
 // packageNode is a package with its direct contents.
 type packageNode struct {
-	*documents.Package
-	Items    []*documents.Line
+	*model.Package
+	Items    []*model.Line
 	Children []*packageNode
 }
 
@@ -51,7 +52,7 @@ func newDocumentView(p docread.Page, rows docread.Range) documentView {
 	view := documentView{Stored: p.Stored, Rows: p.Breakdown.Lines, Steps: p.Breakdown.Steps, Range: rows}
 	if !p.HasBreakdown() {
 		for i := range p.Lines {
-			view.Rows = append(view.Rows, documents.BreakdownLine{Line: &p.Lines[i], Figure: documents.Figure{Value: p.Lines[i].NetAmount}})
+			view.Rows = append(view.Rows, model.BreakdownLine{Line: &p.Lines[i], Figure: model.Figure{Value: p.Lines[i].NetAmount}})
 		}
 	}
 	view.Truncated = view.Total() > 0 && (rows.Offset > 0 || view.Total() > rows.Count)
@@ -76,7 +77,7 @@ func (d documentView) FitsOnePage() bool { return d.Total() <= maxDocumentRows }
 
 // packageTree nests packages and lines by their parents. positions has those of the packages in their document. Every
 // package appears once, even if its parent is missing or the parents form a cycle.
-func packageTree(packages []documents.Package, positions []int, lines []documents.Line) []*packageNode {
+func packageTree(packages []model.Package, positions []int, lines []model.Line) []*packageNode {
 	nodes := make([]packageNode, len(packages)+1) // 0 is the root
 	nodeAt := map[int]int{}
 	for i, position := range positions {
@@ -139,21 +140,21 @@ func (d documentView) Item() api.DocumentItem { return status.DocumentOf(d.Store
 
 // Unexplained reports whether the stated totals do not follow from the other amounts.
 func (d documentView) Unexplained() bool {
-	return slices.ContainsFunc(d.Steps, func(s documents.Step) bool { return s.Kind == documents.StepUnexplained })
+	return slices.ContainsFunc(d.Steps, func(s model.Step) bool { return s.Kind == model.StepUnexplained })
 }
 
 // OtherFindings returns the findings that the page does not already give as payment reasons.
-func (d documentView) OtherFindings() []documents.Finding {
-	return slices.DeleteFunc(slices.Clone(d.Detail.Findings), func(f documents.Finding) bool { return d.Chain.Stated(f.Message) })
+func (d documentView) OtherFindings() []model.Finding {
+	return slices.DeleteFunc(slices.Clone(d.Detail.Findings), func(f model.Finding) bool { return d.Chain.Stated(f.Message) })
 }
 
 // Parties returns the document's parties, including a supplier or buyer of which only the name or ID is known.
-func (d documentView) Parties() (list []documents.Party) {
-	for _, p := range []documents.Party{
-		{Role: "supplier", Name: d.Supplier.Name, ID: documents.Identifier{Value: d.Supplier.ID}},
-		{Role: "buyer", Name: d.Buyer.Name, ID: documents.Identifier{Value: d.Buyer.ID}},
+func (d documentView) Parties() (list []model.Party) {
+	for _, p := range []model.Party{
+		{Role: "supplier", Name: d.Supplier.Name, ID: model.Identifier{Value: d.Supplier.ID}},
+		{Role: "buyer", Name: d.Buyer.Name, ID: model.Identifier{Value: d.Buyer.ID}},
 	} {
-		if p.Name+p.ID.Value != "" && !slices.ContainsFunc(d.Detail.Parties, func(o documents.Party) bool {
+		if p.Name+p.ID.Value != "" && !slices.ContainsFunc(d.Detail.Parties, func(o model.Party) bool {
 			return o.Role == p.Role || o.Name == p.Name && o.ID.Value == p.ID.Value
 		}) {
 			list = append(list, p)
@@ -163,7 +164,7 @@ func (d documentView) Parties() (list []documents.Party) {
 }
 
 // Transports returns the transport stages of an invoice or despatch advice.
-func (d documentView) Transports() []documents.Transport {
+func (d documentView) Transports() []model.Transport {
 	if d.Detail.Despatch == nil {
 		return d.Detail.Transport
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 var documentsKind = listKind{
@@ -33,7 +33,7 @@ func (v *visit) documentsForm() error { return v.showDocuments("") }
 
 func (v *visit) documentsList() error {
 	invoicesLackFilter := v.field("batch")+v.field("sscc")+v.field("number_prefix")+v.field("order_reference")+v.field("live") != ""
-	if v.field("class") == documents.ClassInvoice && !invoicesLackFilter && v.allCheckPayments() {
+	if v.field("class") == model.ClassInvoice && !invoicesLackFilter && v.allCheckPayments() {
 		return v.moved(link(v.filtered("/invoices", "partner", "issue_from", "issue_to", "versions", "q"), "cursor", ""))
 	}
 	return v.showDocuments(v.documentsFiltered("/documents?with=summary"))
@@ -85,7 +85,7 @@ func listedKind(class, typeCode, messageType string) string {
 	if t := msgtype.Lookup(messageType); typeCode == "" && t != nil {
 		typeCode = t.TypeCode
 	}
-	if class == "" || class == documents.ClassGeneric {
+	if class == "" || class == model.ClassGeneric {
 		return messageType
 	}
 	return documentKind(class, typeCode)

@@ -6,7 +6,6 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
@@ -14,7 +13,7 @@ import (
 func isCredit(typeCode string) bool { return msgtype.EffectOf(typeCode) == msgtype.Credit }
 
 // signed returns a document's total as a list shows it.
-func signed(typeCode string, total documents.Number) documents.Number {
+func signed(typeCode string, total model.Number) model.Number {
 	return model.Signed(isCredit(typeCode), total)
 }
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -77,7 +77,7 @@ func TestMessagesAreFoundByNumbersFilesAndAlerts(t *testing.T) {
 	if body := box("re-100"); !strings.Contains(body, "RE-1001") || !strings.Contains(body, "RE-1003") || strings.Contains(body, say("search.truncated")) {
 		t.Errorf("the search box finds %s", body)
 	}
-	r.Stock("acme", api.MaxLimit+1, func(_ int, d *documents.Document) { d.Number, d.Lines = "MANY-"+d.Number, nil })
+	r.Stock("acme", api.MaxLimit+1, func(_ int, d *model.Document) { d.Number, d.Lines = "MANY-"+d.Number, nil })
 	if !strings.Contains(box("many"), say("search.truncated")) {
 		t.Error("a truncated search is not reported")
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 var overviewPeriods = []string{"24h", "7d", "30d", "90d"}
@@ -143,7 +143,7 @@ func currenciesByUse(a api.Activity) []string {
 func invoiceChart(a api.Activity, currency string, amounts bool) *chart {
 	text := func(n decimal.Decimal) string {
 		if amounts {
-			return locale.Amount(documents.NumberOf(n), currency)
+			return locale.Amount(model.NumberOf(n), currency)
 		}
 		return grouped(n)
 	}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 var workPages = []Page{
@@ -204,7 +204,7 @@ func ageInWords(since time.Time) string {
 }
 
 // sumText formats an amount with at least two decimals and its currency. It returns "" for an absent amount.
-func sumText(amount documents.Number, currency string) string {
+func sumText(amount model.Number, currency string) string {
 	if !amount.Valid() {
 		return ""
 	}

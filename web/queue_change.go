@@ -9,7 +9,7 @@ import (
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/ruling"
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // changesView is the table of many changed documents, of one file or of a row.
@@ -34,7 +34,7 @@ func newChanges(table *api.ChangeTable, link func(api.ChangedDocument) string) *
 func (c *changesView) Link(d api.ChangedDocument) string { return c.link(d) }
 
 // Signed formats a difference with its sign.
-func (*changesView) Signed(m documents.Money) string { return ruling.Difference(m) }
+func (*changesView) Signed(m model.Money) string { return ruling.Difference(m) }
 
 // sharedChange describes the drifts of a row.
 type sharedChange struct {

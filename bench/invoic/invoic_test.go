@@ -10,15 +10,15 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/readers"
 )
 
 // read scans every interchange in text, maps every message and gives the numbers
 // of documents and lines.
 func read(t *testing.T, text []byte) (numbers []string, lines int) {
 	t.Helper()
-	handler := documents.Handlers()[0]
-	for _, h := range documents.Handlers() {
+	handler := readers.Handlers()[0]
+	for _, h := range readers.Handlers() {
 		if h.Type == "INVOIC" {
 			handler = h
 		}

@@ -11,7 +11,8 @@ import (
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/readers"
 )
 
 // sampleInvoice returns the interchange with that many realistic lines that the benchmarks send to the gateway.
@@ -36,14 +37,14 @@ func storeSample(ctx context.Context, conn *pgx.Conn, invoice []byte) error {
 	return err
 }
 
-func mapLines(invoice []byte) (lines []documents.Line, err error) {
+func mapLines(invoice []byte) (lines []model.Line, err error) {
 	payload := edi.Bytes(invoice)
 	ic, err := edifact.Reader{}.Split(payload, 0)
 	if err != nil {
 		return nil, err
 	}
 	err = edifact.Reader{}.Scan(payload, ic, func(i int, body *edi.Body) error {
-		for _, handler := range documents.Handlers() {
+		for _, handler := range readers.Handlers() {
 			if handler.Type != "INVOIC" {
 				continue
 			}

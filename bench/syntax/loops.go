@@ -6,7 +6,8 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/x12"
 )
 
@@ -91,8 +92,8 @@ func loopsOf(t *text) ([]loop, error) {
 	if err != nil {
 		return nil, err
 	}
-	handlers := map[string]documents.Handler{}
-	for _, h := range documents.Handlers() {
+	handlers := map[string]mapping.Handler{}
+	for _, h := range readers.Handlers() {
 		handlers[h.Type] = h
 	}
 	none := func(*edi.Interchange, int, *edi.Body) error { return nil }

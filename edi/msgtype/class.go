@@ -70,7 +70,7 @@ var Classes = []Class{
 }
 
 // ClassOf returns the class with the given name. A class that is not in the table comes from a custom
-// documents.Handler, whose message type would otherwise have been stored as generic.
+// mapping.Handler, whose message type would otherwise have been stored as generic.
 func ClassOf(name string) *Class {
 	for i := range Classes {
 		if Classes[i].Name == name {

@@ -3,7 +3,7 @@ package msgtype
 // Revision is the effect of a document on an earlier one with the same number.
 type Revision int
 
-// The revisions. Their values are those of documents.Revision.
+// The revisions. Their values are those of model.Revision.
 const (
 	Original Revision = iota
 	Replacement

@@ -3,7 +3,7 @@ package api
 import (
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Chain lists the orders that a document or outbound message belongs to, each with all of its documents.
@@ -68,41 +68,41 @@ type ChainFinding struct {
 	// The number of the order's line, or its position if it has none
 	OrderLine string `json:"order_line,omitempty"`
 	// The ordered or despatched quantity or value, or the order's price
-	Expected documents.Number `json:"expected,omitzero"`
+	Expected model.Number `json:"expected,omitzero"`
 	// The quantity or value invoiced up to and including this line, or the invoiced price, in the order's unit and price basis
-	Actual  documents.Number `json:"actual,omitzero"`
-	Message string           `json:"message"`
+	Actual  model.Number `json:"actual,omitzero"`
+	Message string       `json:"message"`
 }
 
 // ChainItem gives the quantities of an ordered item, in the order's unit.
 type ChainItem struct {
 	// The order lines for this item
-	OrderLines   []string         `json:"order_lines"`
-	GTIN         string           `json:"gtin,omitempty"`
-	BuyerItem    string           `json:"buyer_item,omitempty"`
-	SupplierItem string           `json:"supplier_item,omitempty"`
-	Description  string           `json:"description,omitempty"`
-	Unit         string           `json:"unit,omitempty"`
-	Ordered      documents.Number `json:"ordered,omitzero"`
+	OrderLines   []string     `json:"order_lines"`
+	GTIN         string       `json:"gtin,omitempty"`
+	BuyerItem    string       `json:"buyer_item,omitempty"`
+	SupplierItem string       `json:"supplier_item,omitempty"`
+	Description  string       `json:"description,omitempty"`
+	Unit         string       `json:"unit,omitempty"`
+	Ordered      model.Number `json:"ordered,omitzero"`
 	// Present if a response changed the quantity
-	Confirmed documents.Number `json:"confirmed,omitzero"`
+	Confirmed model.Number `json:"confirmed,omitzero"`
 	// Absent if the order has no despatch advice, or if the despatched quantity is unknown
-	Despatched documents.Number `json:"despatched,omitzero"`
+	Despatched model.Number `json:"despatched,omitzero"`
 	// Present if the ERP records goods receipts for the item
-	Received documents.Number `json:"received,omitzero"`
+	Received model.Number `json:"received,omitzero"`
 	// The invoiced quantity less credits
-	Invoiced documents.Number `json:"invoiced,omitzero"`
+	Invoiced model.Number `json:"invoiced,omitzero"`
 	// Up to five distinct pairs of an ordered and an invoiced price
 	Prices []ChainPrice `json:"prices,omitempty"`
 }
 
 // ChainPrice is an ordered price and a price that was invoiced for it, both for the same quantity.
 type ChainPrice struct {
-	Ordered documents.Number `json:"ordered"`
+	Ordered model.Number `json:"ordered"`
 	// Absent until an invoice's price has been compared
-	Invoiced documents.Number `json:"invoiced,omitzero"`
-	Per      documents.Number `json:"per"` // The quantity that the prices are for
-	Unit     string           `json:"unit,omitempty"`
-	Currency string           `json:"currency,omitempty"`
-	Differs  bool             `json:"differs,omitempty"` // Whether they differ by more than the tolerance
+	Invoiced model.Number `json:"invoiced,omitzero"`
+	Per      model.Number `json:"per"` // The quantity that the prices are for
+	Unit     string       `json:"unit,omitempty"`
+	Currency string       `json:"currency,omitempty"`
+	Differs  bool         `json:"differs,omitempty"` // Whether they differ by more than the tolerance
 }

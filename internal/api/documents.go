@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -21,22 +22,22 @@ type DocumentItem struct {
 	IssueDate string          `json:"issue_date,omitempty" format:"date"`
 	State     documents.State `json:"state" enum:"live,held,void,test"`
 	// Whether the document is live. False for replaced, cancelled, held and test documents
-	Live     bool           `json:"live"`
-	Test     bool           `json:"test"`
-	Revision int            `json:"revision"`
-	Supplier documents.Name `json:"supplier,omitzero"`
-	Buyer    documents.Name `json:"buyer,omitzero"`
-	Currency string         `json:"currency,omitempty"`
+	Live     bool       `json:"live"`
+	Test     bool       `json:"test"`
+	Revision int        `json:"revision"`
+	Supplier model.Name `json:"supplier,omitzero"`
+	Buyer    model.Name `json:"buyer,omitzero"`
+	Currency string     `json:"currency,omitempty"`
 	// The amount due (BT-115) or, if that is absent, the total including tax (BT-112)
-	Amount    documents.Number `json:"amount,omitzero"`
-	Lines     int              `json:"line_count"`
-	Packages  int              `json:"package_count,omitempty"`
-	Warnings  int              `json:"warning_count,omitempty"` // Number of findings that are warnings
-	Notes     int              `json:"note_count,omitempty"`    // Number of findings that are notes
-	MessageID string           `json:"message_id"`
-	Received  string           `json:"received_at" format:"date-time"`
-	Self      string           `json:"document"`      // URL of the document
-	ERP       *ERPStatus       `json:"erp,omitempty"` // Present if requested with with=erp or with=summary
+	Amount    model.Number `json:"amount,omitzero"`
+	Lines     int          `json:"line_count"`
+	Packages  int          `json:"package_count,omitempty"`
+	Warnings  int          `json:"warning_count,omitempty"` // Number of findings that are warnings
+	Notes     int          `json:"note_count,omitempty"`    // Number of findings that are notes
+	MessageID string       `json:"message_id"`
+	Received  string       `json:"received_at" format:"date-time"`
+	Self      string       `json:"document"`      // URL of the document
+	ERP       *ERPStatus   `json:"erp,omitempty"` // Present if requested with with=erp or with=summary
 	// The oldest undecided drift about the document or its interchange. Present only if requested with with=summary
 	OpenAlert *uuid.UUID `json:"open_alert_id,omitempty"`
 	// The status of an invoice. Present in the list of documents and in the summaries of messages
@@ -74,5 +75,5 @@ type NewReport struct {
 	Note   string             `json:"note,omitempty" maxLength:"500"`
 	Number string             `json:"erp_number,omitempty" maxLength:"100"` // The number of the entry in the ERP
 	// The total of that entry, including tax. It is compared with the invoice if an ERP destination has handed it over
-	Total documents.Number `json:"total,omitzero"`
+	Total model.Number `json:"total,omitzero"`
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/later"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Assignment assigns a drift alert to a user.
@@ -234,7 +234,7 @@ type BatchResult struct {
 	Done    int              `json:"done"`
 	Refused int              `json:"refused"`
 	// For a dry run, the total change in the sum owed for live invoices, for each currency
-	Differences []documents.Money `json:"difference_amounts,omitempty"`
+	Differences []model.Money `json:"difference_amounts,omitempty"`
 }
 
 // ProposalResult is either the result for one proposal, or the reason why it was left unchanged.

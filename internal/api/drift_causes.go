@@ -6,7 +6,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // The causes of drift that a partner setting removes.
@@ -45,7 +45,7 @@ type DriftCause struct {
 	First    time.Time `json:"first_at"` // When the oldest drift was opened
 	Last     time.Time `json:"last_at"`  // When one of them last received a delivery or was updated
 	// The sum of the held invoices, for each currency. Credit notes are negative
-	Amounts []documents.Money `json:"amounts,omitempty"`
+	Amounts []model.Money `json:"amounts,omitempty"`
 	// Whether the amounts omit some payloads, because they are too many or too large, or cannot be read
 	Partial bool `json:"partial,omitempty"`
 }

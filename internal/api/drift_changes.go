@@ -7,13 +7,13 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // ChangeTable groups many held documents by the fields in which they differ from their originals, with the exceptions first.
 type ChangeTable struct {
 	Groups      []ChangeGroup
-	Differences []documents.Money // by how much the documents ask for more than their originals
+	Differences []model.Money // by how much the documents ask for more than their originals
 
 	Withheld   bool // the user may not see the values
 	Uncompared bool // some changes are not listed
@@ -33,7 +33,7 @@ type ChangeRow struct {
 	Values      []ChangedValue `amounts:"keep"` // empty if they are withheld
 	Omitted     int            // further values
 	Documents   []ChangedDocument
-	Differences []documents.Money // of these documents as a whole; empty unless this change accounts for them
+	Differences []model.Money // of these documents as a whole; empty unless this change accounts for them
 }
 
 // ChangedValue is the content of a field in the original and in the held document.
@@ -59,7 +59,7 @@ func DescribeDeclined(d *dedup.Declined) string {
 // HeadlineOfCredit rewords the headline of a drift whose documents are all credit notes. A stored headline begins with their
 // class, which is invoice.
 func HeadlineOfCredit(headline string) string {
-	if class, rest, _ := strings.Cut(headline, " "); strings.EqualFold(class, documents.ClassInvoice) {
+	if class, rest, _ := strings.Cut(headline, " "); strings.EqualFold(class, model.ClassInvoice) {
 		return locale.Say("changes.credit_note", rest)
 	}
 	return headline

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -119,7 +120,7 @@ type ERPHandover struct {
 
 	ERPNumber  string             `json:"erp_number,omitempty"` // The number of the ERP's entry
 	ERPStatus  documents.Reported `json:"erp_status,omitempty" enum:"taken,posted,paid,refused"`
-	ERPTotal   documents.Number   `json:"erp_amount,omitzero"`   // The total of the ERP's entry
+	ERPTotal   model.Number       `json:"erp_amount,omitzero"`   // The total of the ERP's entry
 	ERPBlocked bool               `json:"erp_blocked,omitempty"` // The ERP's entry has a payment block
 
 	Actions []string  `json:"actions,omitempty" enum:"arrived,resend,manual,done,check"` // The decisions that are possible now

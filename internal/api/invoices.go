@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // InvoiceStatus says where an invoice is, and who acts next.
@@ -40,13 +40,13 @@ type Invoice struct {
 	DueDate      string    `json:"due_date,omitempty" format:"date"` // As stated, or as calculated for the ERP
 	ReceivedAt   time.Time `json:"received_at"`
 
-	Currency string           `json:"currency,omitempty"`
-	Amount   documents.Number `json:"amount,omitzero"` // The total including tax and rounding, before any prepayment
-	Tax      documents.Number `json:"tax_amount,omitzero"`
-	Due      documents.Number `json:"due_amount,omitzero"`
+	Currency string       `json:"currency,omitempty"`
+	Amount   model.Number `json:"amount,omitzero"` // The total including tax and rounding, before any prepayment
+	Tax      model.Number `json:"tax_amount,omitzero"`
+	Due      model.Number `json:"due_amount,omitzero"`
 	// Present if the invoice is booked or paid: the total that the ERP has reported, or else the invoice's
-	Booked    documents.Number `json:"booked_amount,omitzero"`
-	ERPNumber string           `json:"erp_number,omitempty"`
+	Booked    model.Number `json:"booked_amount,omitzero"`
+	ERPNumber string       `json:"erp_number,omitempty"`
 
 	InvoiceStatus
 	Page string `json:"page"` // The path of its page in the console
@@ -74,10 +74,10 @@ type InvoiceTotals struct {
 
 // InvoiceTotal is the number and the signed sum of the invoices with one status and currency.
 type InvoiceTotal struct {
-	Status   string           `json:"status" enum:"unbooked,received,held,blocked,released,booked,paid,rejected,not_payable"`
-	Currency string           `json:"currency"`
-	Count    int              `json:"count"`
-	Amount   documents.Number `json:"amount,omitzero"`
+	Status   string       `json:"status" enum:"unbooked,received,held,blocked,released,booked,paid,rejected,not_payable"`
+	Currency string       `json:"currency"`
+	Count    int          `json:"count"`
+	Amount   model.Number `json:"amount,omitzero"`
 	// With grouped=true, how many of them the amount omits, because another version of the invoice is counted instead
 	Repeats int `json:"repeat_count,omitempty"`
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/unwrap"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 )
 
@@ -198,8 +198,8 @@ type DeliverySummary struct {
 	TypeCode string `json:"type_code,omitempty"`
 	Supplier string `json:"supplier_name,omitempty"` // The seller that the document names
 	// The amount of `document` or, for a held delivery, of its only document
-	Amount   documents.Number `json:"amount,omitzero"`
-	Currency string           `json:"currency,omitempty"`
+	Amount   model.Number `json:"amount,omitzero"`
+	Currency string       `json:"currency,omitempty"`
 	// The document that the delivery posted or repeated. If it has several, present only for one that was searched for
 	Document *DocumentItem `json:"document,omitempty"`
 }

@@ -2,8 +2,8 @@ package api
 
 import (
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The response headers of a dry run of a submission.
@@ -36,17 +36,17 @@ type OutboundMessageDetail struct {
 
 // OutboundDocument is one business document of an outbound message.
 type OutboundDocument struct {
-	Index      int              `json:"index"`             // The position in the message, counted from 0
-	Reference  string           `json:"message_reference"` // UNH 0062 or ST02
-	Class      string           `json:"class"`
-	Type       string           `json:"message_type"`
-	TypeCode   string           `json:"type_code,omitempty"` // UNTDID 1001
-	Number     string           `json:"number"`
-	IssueDate  string           `json:"issue_date,omitempty"`
-	Amount     documents.Number `json:"amount,omitzero"`
-	Currency   string           `json:"currency,omitempty"`
-	Lines      int              `json:"line_count"`
-	Acceptance string           `json:"acceptance,omitempty"` // The partner's result for this document, if it has reported one
+	Index      int          `json:"index"`             // The position in the message, counted from 0
+	Reference  string       `json:"message_reference"` // UNH 0062 or ST02
+	Class      string       `json:"class"`
+	Type       string       `json:"message_type"`
+	TypeCode   string       `json:"type_code,omitempty"` // UNTDID 1001
+	Number     string       `json:"number"`
+	IssueDate  string       `json:"issue_date,omitempty"`
+	Amount     model.Number `json:"amount,omitzero"`
+	Currency   string       `json:"currency,omitempty"`
+	Lines      int          `json:"line_count"`
+	Acceptance string       `json:"acceptance,omitempty"` // The partner's result for this document, if it has reported one
 }
 
 // OutboundAction is the body of an action on an outbound message.

@@ -2,7 +2,7 @@ package api
 
 import (
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Outline is part of a payload, split into segments. Offsets are in bytes from the start of the payload.
@@ -23,7 +23,7 @@ type Outline struct {
 // OutlineValidation is the result of validating one invoice.
 type OutlineValidation struct {
 	Number string `json:"number"`
-	documents.Validation
+	model.Validation
 }
 
 // OutlineSegment is a segment, or text between segments.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Payment says whether an invoice may be paid.
@@ -128,8 +128,8 @@ type PaymentTotals struct {
 
 // PaymentTotal is the number and sum of the invoices with one status and currency.
 type PaymentTotal struct {
-	Status   string           `json:"status" enum:"pending,blocked,rejected"`
-	Currency string           `json:"currency"`
-	Count    int              `json:"count"`
-	Amount   documents.Number `json:"amount,omitzero"` // The amount that they ask for; credit notes add nothing
+	Status   string       `json:"status" enum:"pending,blocked,rejected"`
+	Currency string       `json:"currency"`
+	Count    int          `json:"count"`
+	Amount   model.Number `json:"amount,omitzero"` // The amount that they ask for; credit notes add nothing
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/approval"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/problemevent"
 )
 
@@ -100,8 +100,8 @@ type Subject struct {
 	Number   string `json:"number,omitempty"`        // The number of the first document
 	More     int    `json:"more_documents,omitempty"`
 	// The sum of the invoices, in which credit notes are negative. Absent if they have several currencies
-	Amount   documents.Number `json:"amount,omitzero"`
-	Currency string           `json:"currency,omitempty"`
+	Amount   model.Number `json:"amount,omitzero"`
+	Currency string       `json:"currency,omitempty"`
 }
 
 // QueueItem is one thing that needs a person.
@@ -216,11 +216,11 @@ type QueueDismissed struct {
 	Dismissed int `json:"dismissed"` // The number of items dismissed. Items that had already left the queue are not counted
 	Count     int `json:"count"`     // The number of messages, requests or other occurrences in those items
 	// The sum of their invoices, for each currency. Credit notes are negative
-	Amounts   []documents.Money `json:"amounts,omitempty"`
-	Partial   bool              `json:"partial,omitempty"`   // Whether some items have no known amount
-	Summaries []string          `json:"summaries,omitempty"` // What happened, for up to five of the problems
-	DryRun    bool              `json:"dry_run,omitempty"`
-	Until     time.Time         `json:"until,omitzero"` // The time of the latest occurrence
+	Amounts   []model.Money `json:"amounts,omitempty"`
+	Partial   bool          `json:"partial,omitempty"`   // Whether some items have no known amount
+	Summaries []string      `json:"summaries,omitempty"` // What happened, for up to five of the problems
+	DryRun    bool          `json:"dry_run,omitempty"`
+	Until     time.Time     `json:"until,omitzero"` // The time of the latest occurrence
 }
 
 // Owners returns the users to whom the item, or some item of the row, is assigned.

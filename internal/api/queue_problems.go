@@ -12,7 +12,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // DismissalAction is the audit action that removes an item from the queue. Its subject is the item's ID.
@@ -44,8 +44,8 @@ type QueueProblem struct {
 	First    time.Time `json:"first_at,omitzero"`
 	Last     time.Time `json:"last_at,omitzero"`
 	// The sum of the invoices, for each currency. Credit notes are negative
-	Amounts []documents.Money `json:"amounts,omitempty"`
-	Partial bool              `json:"partial,omitempty"` // Whether the amounts omit some items
+	Amounts []model.Money `json:"amounts,omitempty"`
+	Partial bool          `json:"partial,omitempty"` // Whether the amounts omit some items
 	// The action for all items. POST /queue/resolve performs it
 	Action string `json:"action,omitempty" enum:"reevaluate,decide,resolve,approve,retry,acknowledge"`
 	Page   string `json:"console_path,omitempty"` // Another page on which the items can be dealt with

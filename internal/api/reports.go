@@ -6,7 +6,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // PreventedReport counts the transport retries, duplicate invoices and refused changes of a period.
@@ -35,9 +34,9 @@ type PreventedCounts struct {
 type PreventedCurrency struct {
 	Currency string `json:"currency"` // The ISO 4217 code; empty for retries and for invoices that state no currency
 	PreventedCounts
-	InvoiceAmount    documents.Number `json:"duplicate_invoice_amount,omitzero"`
-	CreditNoteAmount documents.Number `json:"duplicate_credit_note_amount,omitzero"`
-	IncreaseAmount   documents.Number `json:"refused_increase_amount,omitzero"` // How much more the refused changes asked for
+	InvoiceAmount    model.Number `json:"duplicate_invoice_amount,omitzero"`
+	CreditNoteAmount model.Number `json:"duplicate_credit_note_amount,omitzero"`
+	IncreaseAmount   model.Number `json:"refused_increase_amount,omitzero"` // How much more the refused changes asked for
 }
 
 // PreventedRow holds the figures of one partner in one currency.
@@ -61,8 +60,8 @@ type PreventedInvoice struct {
 	CreditNote   bool   `json:"credit_note"`
 	Currency     string `json:"currency,omitempty"`
 	// The amount of the duplicate, or the largest refused increase. It is absent if amounts are withheld from the user
-	Amount            documents.Number `json:"amount,omitzero"`
-	BankAccountChange bool             `json:"bank_account_change"` // Whether a refused change named another payee or bank account
+	Amount            model.Number `json:"amount,omitzero"`
+	BankAccountChange bool         `json:"bank_account_change"` // Whether a refused change named another payee or bank account
 
 	Document  *uuid.UUID `json:"document_id,omitempty"` // The invoice with that number, unless it was imported or had been purged
 	MessageID string     `json:"message_id"`            // The key under which the copy or the change arrived
@@ -70,7 +69,7 @@ type PreventedInvoice struct {
 }
 
 // SignedAmount returns Amount, negated for a duplicate credit note.
-func (i PreventedInvoice) SignedAmount() documents.Number {
+func (i PreventedInvoice) SignedAmount() model.Number {
 	return model.Signed(i.CreditNote && i.Category == "duplicate", i.Amount)
 }
 
@@ -93,9 +92,9 @@ type ActivityBucket struct {
 // ActivityCurrency sums the posted invoices in one currency. The amounts are absent if there is no currency, or if amounts
 // are withheld from the user.
 type ActivityCurrency struct {
-	Currency         string           `json:"currency"`
-	Invoices         int64            `json:"invoices"`
-	InvoiceAmount    documents.Number `json:"invoice_amount,omitzero"`
-	CreditNotes      int64            `json:"credit_notes"`
-	CreditNoteAmount documents.Number `json:"credit_note_amount,omitzero"`
+	Currency         string       `json:"currency"`
+	Invoices         int64        `json:"invoices"`
+	InvoiceAmount    model.Number `json:"invoice_amount,omitzero"`
+	CreditNotes      int64        `json:"credit_notes"`
+	CreditNoteAmount model.Number `json:"credit_note_amount,omitzero"`
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -60,7 +61,7 @@ func withoutUnusedInvoiceStatus(titles []string, rows [][]string) ([]string, [][
 
 // documentState also understands release 0.6, which gives every posted document the state "live".
 func documentState(d api.DocumentItem) string {
-	return string((&documents.Stored{State: d.State, Live: d.Live, Document: documents.Document{Test: d.Test}}).PublishedState())
+	return string((&documents.Stored{State: d.State, Live: d.Live, Document: model.Document{Test: d.Test}}).PublishedState())
 }
 
 func documentRow(d api.DocumentItem) []string {
@@ -111,7 +112,7 @@ func (c *documentsShow) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	if d.Class == documents.ClassInvoice && c.Output == "yaml" {
+	if d.Class == model.ClassInvoice && c.Output == "yaml" {
 		if i, err := a.invoice(c.connection, id); err == nil { // an older gateway has no invoice statuses
 			fmt.Fprintln(a.stdout, display.Printable("# Invoice status: "+i.Status+". "+i.Explanation))
 		}

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // documentsPrevented prints the report of prevented duplicates.
@@ -62,7 +62,7 @@ func (c *documentsPrevented) Run(a *app) error {
 func (a *app) printPrevented(report api.PreventedReport, divided bool) error {
 	rows := [][]string{{"PERIOD", "PARTNER", "CURRENCY", "RETRIES", "DUPLICATES", "AMOUNT", "CREDIT NOTES", "CREDITED", "REFUSED CHANGES", "INCREASE"}}
 	count := func(n int64) string { return strconv.FormatInt(n, 10) }
-	amount := func(n documents.Number) string { return cmp.Or(n.String(), "-") }
+	amount := func(n model.Number) string { return cmp.Or(n.String(), "-") }
 	add := func(period, partner string, r api.PreventedCurrency) {
 		rows = append(rows, []string{period, partner, cmp.Or(r.Currency, "-"), count(r.Retries), count(r.Invoices), amount(r.InvoiceAmount),
 			count(r.CreditNotes), amount(r.CreditNoteAmount), count(r.Changes), amount(r.IncreaseAmount)})

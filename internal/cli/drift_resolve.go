@@ -8,8 +8,8 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -112,7 +112,7 @@ func heldAmountText(g *api.DriftCause) string {
 	return moneyList(g.Amounts)
 }
 
-func moneyList(sums []documents.Money) string {
+func moneyList(sums []model.Money) string {
 	var texts []string
 	for _, m := range sums {
 		texts = append(texts, strings.TrimSpace(m.Amount.String()+" "+display.Printable(m.Currency)))

@@ -12,9 +12,9 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 type invoicesCommand struct {
@@ -57,7 +57,7 @@ func (s invoiceSearch) pairs() []string {
 	return pairs
 }
 
-func amountIn(amount documents.Number, currency string) string {
+func amountIn(amount model.Number, currency string) string {
 	if !amount.Valid() {
 		return ""
 	}

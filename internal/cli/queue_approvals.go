@@ -10,9 +10,9 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/store/approval"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 type queueApprovals struct {
@@ -157,7 +157,7 @@ func printBatch(a *app, items []api.QueueItem, result api.BatchResult, success s
 	return err
 }
 
-func differenceText(sums []documents.Money) string {
+func differenceText(sums []model.Money) string {
 	var parts []string
 	for _, m := range sums {
 		text := m.Amount.String() + " " + m.Currency

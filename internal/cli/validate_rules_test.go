@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // invalidXRechnung has the currency EURO, the VAT category X, wrong IBAN check digits, and no buyer reference, seller
@@ -21,7 +21,7 @@ func TestValidateReportsViolationsAndRuleSets(t *testing.T) {
 		Files []struct {
 			Refused  bool
 			Findings []struct{ Severity, Code, Message string }
-			Invoices []documents.Validation
+			Invoices []model.Validation
 		}
 	}
 	r := edigw(t, "", nil, "validate", "-o", "json", "--refuse", "all", invalidXRechnung)
@@ -43,8 +43,8 @@ func TestValidateReportsViolationsAndRuleSets(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if v := result.Files[0].Invoices[0]; v.Verdict != "invalid" ||
-		!slices.Contains(v.Applied, documents.RuleSet{Name: "XRechnung", Version: "3.0.2"}) ||
-		!slices.Contains(v.NotApplied, documents.RuleSet{Name: "Peppol BIS Billing", Reason: "not-declared"}) {
+		!slices.Contains(v.Applied, model.RuleSet{Name: "XRechnung", Version: "3.0.2"}) ||
+		!slices.Contains(v.NotApplied, model.RuleSet{Name: "Peppol BIS Billing", Reason: "not-declared"}) {
 		t.Errorf("got %+v", v)
 	}
 
@@ -70,14 +70,14 @@ func TestOnlyNamedRuleSetsRejectAnInvoice(t *testing.T) {
 	g := serveGateway(t)
 	g.must(nil, "partners", "apply", "-f", "testdata/partners.yaml")
 	// send returns the result that is stored with the invoice, or nil if it was rejected.
-	send := func(number string, settings ...string) *documents.Validation {
+	send := func(number string, settings ...string) *model.Validation {
 		g.must(nil, append([]string{"partners", "set", "acme", "types=[UBL-INVOICE]"}, settings...)...)
 		file := t.TempDir() + "/invoice.xml"
 		if err := os.WriteFile(file, []byte(strings.ReplaceAll(string(text), "Y-20", number)), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		g.do("ingest", "--partner", "acme", file)
-		var d documents.Document
+		var d model.Document
 		exported := g.must(nil, "documents", "export", "--number", number).out
 		if exported == "" {
 			return nil
@@ -94,7 +94,7 @@ func TestOnlyNamedRuleSetsRejectAnInvoice(t *testing.T) {
 		t.Errorf("with the code named: got %+v", v)
 	}
 	if v := send("Y-3", "checks.xrechnung-rule=off", "checks.en16931-code-list=off"); v == nil || v.Verdict != "valid" ||
-		!slices.Contains(v.NotApplied, documents.RuleSet{Name: "XRechnung", Reason: "turned-off"}) {
+		!slices.Contains(v.NotApplied, model.RuleSet{Name: "XRechnung", Reason: "turned-off"}) {
 		t.Errorf("with the sets turned off: got %+v", v)
 	}
 }

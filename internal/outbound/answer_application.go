@@ -6,7 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // KindInvoiceResponse is the kind of a Peppol Invoice Response.
@@ -51,10 +51,10 @@ var numberQualifiers = []struct {
 	types []string
 	codes []string
 }{
-	{documents.ClassInvoice, []string{"810", "880", "INVOIC"}, []string{"IV", "I5", "CM", "CD", "DL", "380", "381", "383", "384", "386", "389"}},
-	{documents.ClassDespatch, []string{"856", "DESADV"}, []string{"SI", "MA", "AAK", "DQ", "351"}},
-	{documents.ClassOrderResponse, []string{"855", "ORDRSP"}, []string{"POR", "231"}},
-	{documents.ClassOrder, []string{"850", "ORDERS"}, []string{"PO", "ON", "220"}},
+	{model.ClassInvoice, []string{"810", "880", "INVOIC"}, []string{"IV", "I5", "CM", "CD", "DL", "380", "381", "383", "384", "386", "389"}},
+	{model.ClassDespatch, []string{"856", "DESADV"}, []string{"SI", "MA", "AAK", "DQ", "351"}},
+	{model.ClassOrderResponse, []string{"855", "ORDRSP"}, []string{"POR", "231"}},
+	{model.ClassOrder, []string{"850", "ORDERS"}, []string{"PO", "ON", "220"}},
 }
 
 // anyDocument are the qualifiers that name the answered document without its class.
@@ -102,14 +102,14 @@ func referencesOf(j *edi.Judgement) (class string, list []edi.AnsweredReference)
 			continue
 		}
 		list := with(q.codes...)
-		if list == nil && previous == nil && q.class == documents.ClassInvoice {
+		if list == nil && previous == nil && q.class == model.ClassInvoice {
 			list = with(originalInvoice)
 		}
 		switch {
 		case j.Type != nil && list == nil:
 			return q.class, previous
 		case list == nil:
-		case j.Type == nil && previous != nil && q.class != documents.ClassInvoice:
+		case j.Type == nil && previous != nil && q.class != model.ClassInvoice:
 			return "", previous // an order that is cited beside the previous message may be only that message's reference
 		default:
 			return q.class, list

@@ -15,25 +15,26 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Document is one business document of a message, reduced to what identifies it.
 type Document struct {
-	Index      int                `json:"index"`             // position in the message, from 0
-	Group      int                `json:"group"`             // index into Description.Groups, or -1
-	Reference  string             `json:"message_reference"` // UNH 0062 or ST02
-	Acceptance string             `json:"acceptance,omitempty"`
-	Content    []byte             `json:"content_sha256"`
-	Header     documents.Document `json:"header"` // without lines and packages
+	Index      int            `json:"index"`             // position in the message, from 0
+	Group      int            `json:"group"`             // index into Description.Groups, or -1
+	Reference  string         `json:"message_reference"` // UNH 0062 or ST02
+	Acceptance string         `json:"acceptance,omitempty"`
+	Content    []byte         `json:"content_sha256"`
+	Header     model.Document `json:"header"` // without lines and packages
 }
 
 // DocumentOf returns the record of d, which is message i of ic.
-func DocumentOf(ic *edi.Interchange, i int, d *documents.Document) Document {
+func DocumentOf(ic *edi.Interchange, i int, d *model.Document) Document {
 	content := d.GuardContent()
 	header := *d
 	header.Lines, header.Packages, header.Segments = nil, nil, nil
-	header.Detail = documents.Detail{Parties: d.Detail.Parties, References: d.Detail.References, Dates: d.Detail.Dates}
+	header.Detail = model.Detail{Parties: d.Detail.Parties, References: d.Detail.References, Dates: d.Detail.Dates}
 	return Document{Index: i, Group: int(ic.Messages[i].Group), Reference: normalReference(ic.Messages[i].Reference),
 		Content: content[:], Header: header}
 }
@@ -167,7 +168,7 @@ type candidate struct {
 	Transport  Status // of its message; empty if that is the message being submitted
 	Acceptance string
 	Content    []byte
-	Header     documents.Document
+	Header     model.Document
 	Rank       int // among the candidates under one form, from 1
 }
 

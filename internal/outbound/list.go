@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -120,7 +121,7 @@ func (s *Store) AddAmounts(ctx context.Context, list []*Message) error {
 	}
 	type first struct {
 		Position int
-		Header   documents.Document
+		Header   model.Document
 	}
 	firsts, err := pgrows.All(ctx, s.Pool, pgx.RowToStructByPos[first], `
 		select k.n, d.header from unnest($1::text[], $2::uuid[]) with ordinality as k (partner, id, n), lateral (
@@ -140,8 +141,8 @@ func (s *Store) AddAmounts(ctx context.Context, list []*Message) error {
 
 // AmountOf returns the amount due or else the total including tax. For a document that requests no payment, such as an
 // order, it falls back to the total excluding tax and then to the line total. It is invalid if d states none of them.
-func AmountOf(d *documents.Document) documents.Number {
-	totals := []documents.Number{d.Totals.Payable, d.Totals.TaxInclusive}
+func AmountOf(d *model.Document) model.Number {
+	totals := []model.Number{d.Totals.Payable, d.Totals.TaxInclusive}
 	if !msgtype.ClassOf(d.Class).Payable {
 		totals = append(totals, d.Totals.TaxExclusive, d.Totals.Lines)
 	}
@@ -150,7 +151,7 @@ func AmountOf(d *documents.Document) documents.Number {
 			return total
 		}
 	}
-	return documents.Number{}
+	return model.Number{}
 }
 
 // Documents returns up to limit documents of m, starting at the given index. They have no lines; submit.Service.Read

@@ -7,8 +7,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/protocol/header"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -46,9 +46,9 @@ type Message struct {
 	Description
 	Progress
 	// These are set only by Store.AddAmounts.
-	TypeCode string           `json:"type_code,omitempty"`
-	Amount   documents.Number `json:"amount,omitzero"`
-	Currency string           `json:"currency,omitempty"`
+	TypeCode string       `json:"type_code,omitempty"`
+	Amount   model.Number `json:"amount,omitzero"`
+	Currency string       `json:"currency,omitempty"`
 
 	storedKey       string     // see secondUse
 	revived         bool       // evidence has just withdrawn the proof that a document was not processed

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
@@ -30,7 +31,7 @@ type Links struct {
 //   - the orders that it cites, with their changes and responses
 //   - if it is an invoice, the despatch advices for those orders
 //   - if it is a credit note, the invoices for those orders
-func (l *Links) Add(partner string, d *documents.Document) {
+func (l *Links) Add(partner string, d *model.Document) {
 	if l.overflow {
 		return
 	}
@@ -45,25 +46,25 @@ func (l *Links) Add(partner string, d *documents.Document) {
 	cite := func(role, number string) {
 		switch role {
 		case "invoice":
-			add(&l.Needs, documents.ClassInvoice, number)
+			add(&l.Needs, model.ClassInvoice, number)
 		case "despatch_advice", "delivery_note":
-			add(&l.Needs, documents.ClassDespatch, number)
-			if d.Class == documents.ClassDespatch && role == "delivery_note" { // an invoice may cite this number instead
-				add(&l.Provides, documents.ClassDespatch, number)
+			add(&l.Needs, model.ClassDespatch, number)
+			if d.Class == model.ClassDespatch && role == "delivery_note" { // an invoice may cite this number instead
+				add(&l.Provides, model.ClassDespatch, number)
 			}
 		case "order":
-			add(&l.Needs, documents.ClassOrder, number)
+			add(&l.Needs, model.ClassOrder, number)
 			switch d.Class {
-			case documents.ClassInvoice:
+			case model.ClassInvoice:
 				add(&l.Provides, "invoice for", number)
 				add(&l.Needs, "despatch for", number)
 				if d.IsCredit() {
 					add(&l.Needs, "invoice for", number)
 				}
-			case documents.ClassDespatch:
+			case model.ClassDespatch:
 				add(&l.Provides, "despatch for", number)
 			default:
-				add(&l.Provides, documents.ClassOrder, number)
+				add(&l.Provides, model.ClassOrder, number)
 			}
 		}
 	}
@@ -112,7 +113,7 @@ func (m *Message) placement(p *partners.Partner) outbox.Placement {
 		return outbox.Placement{}
 	}
 	lane := outbox.LaneUrgent
-	if m.Class == documents.ClassInvoice {
+	if m.Class == model.ClassInvoice {
 		lane = outbox.LaneBulk
 	}
 	return outbox.Placement{Lane: lane, Provides: links.Provides, Needs: links.Needs}

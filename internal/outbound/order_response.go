@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -46,17 +47,17 @@ const (
 const responseWithdrawn = "withdrawn"
 
 // responseStatuses lists the statuses of a response, the most serious first.
-var responseStatuses = []string{documents.StatusRejected, documents.StatusChanged, responseWithdrawn, documents.StatusReceived,
-	documents.StatusAccepted}
+var responseStatuses = []string{model.StatusRejected, model.StatusChanged, responseWithdrawn, model.StatusReceived,
+	model.StatusAccepted}
 
 // OrderResponseOf reduces a received document. It returns nil unless d is an order response that names its order.
-func OrderResponseOf(d *documents.Document) *OrderResponse {
+func OrderResponseOf(d *model.Document) *OrderResponse {
 	if d == nil || d.Class != msgtype.OrderResponse || d.Detail.Order == nil || d.OrderReference == "" {
 		return nil
 	}
 	r := &OrderResponse{Status: decisionIn(d), Order: cleanText(d.OrderReference), IssueDate: d.IssueDate, test: d.Test}
 	r.Type, _, _ = strings.Cut(cleanText(d.MessageType), " ") // its version follows
-	if i := slices.IndexFunc(d.Detail.References, func(x documents.Reference) bool { return x.Role == "order_change" }); i >= 0 {
+	if i := slices.IndexFunc(d.Detail.References, func(x model.Reference) bool { return x.Role == "order_change" }); i >= 0 {
 		r.change = cleanText(d.Detail.References[i].Number)
 	}
 	return r
@@ -64,7 +65,7 @@ func OrderResponseOf(d *documents.Document) *OrderResponse {
 
 // decisionIn returns the status of a whole response. Its lines count too, because some suppliers state nothing else, and
 // others accept the order in the header and then reject a line.
-func decisionIn(d *documents.Document) string {
+func decisionIn(d *model.Document) string {
 	lines := map[string]int{}
 	for i := range d.Lines {
 		if detail := d.Lines[i].Detail; detail != nil {
@@ -72,20 +73,20 @@ func decisionIn(d *documents.Document) string {
 		}
 	}
 	all := func(status string) bool { return len(d.Lines) > 0 && lines[status] == len(d.Lines) }
-	changed := lines[documents.StatusChanged] + lines[documents.StatusRejected] + lines[documents.StatusBackordered] + lines[documents.StatusAdded]
+	changed := lines[model.StatusChanged] + lines[model.StatusRejected] + lines[model.StatusBackordered] + lines[model.StatusAdded]
 	switch stated := d.Detail.Order.Status; {
-	case stated == documents.StatusRejected:
+	case stated == model.StatusRejected:
 		return stated
-	case d.Revision() == documents.RevisionCancel:
+	case d.Revision() == model.RevisionCancel:
 		return responseWithdrawn
-	case stated != documents.StatusChanged && all(documents.StatusRejected): // a response with changes may list only those
-		return documents.StatusRejected
+	case stated != model.StatusChanged && all(model.StatusRejected): // a response with changes may list only those
+		return model.StatusRejected
 	case changed > 0:
-		return documents.StatusChanged
-	case stated == "" && all(documents.StatusAccepted):
-		return documents.StatusAccepted
+		return model.StatusChanged
+	case stated == "" && all(model.StatusAccepted):
+		return model.StatusAccepted
 	default:
-		return cmp.Or(stated, documents.StatusReceived)
+		return cmp.Or(stated, model.StatusReceived)
 	}
 }
 
@@ -133,7 +134,7 @@ func MatchOrders(ctx context.Context, pool *pgxpool.Pool, partner string, respon
 		matches[i] = order.Message
 		r.Document, r.Order = order.Index, order.Number
 		changed := r.change != ""
-		if !changed && r.Status == documents.StatusRejected {
+		if !changed && r.Status == model.StatusRejected {
 			if changed, err = changeWasSent(ctx, pool, partner, slices.MinFunc(orders, byAge)); err != nil {
 				return nil, err
 			}
@@ -182,9 +183,9 @@ func LatestResponses(history []Entry) map[int]*OrderResponse {
 			continue
 		}
 		former := latest[r.Document]
-		if former == nil || former.Status == documents.StatusReceived {
+		if former == nil || former.Status == model.StatusReceived {
 			latest[r.Document] = r
-		} else if overtaken := r.IssueDate != "" && r.IssueDate < former.IssueDate; !overtaken && r.Status != documents.StatusReceived {
+		} else if overtaken := r.IssueDate != "" && r.IssueDate < former.IssueDate; !overtaken && r.Status != model.StatusReceived {
 			latest[r.Document] = r
 		}
 	}
@@ -201,7 +202,7 @@ func (m *Message) adoptResponses(history []Entry) {
 		if m.Response == "" || slices.Index(responseStatuses, r.Status) < slices.Index(responseStatuses, m.Response) {
 			m.Response = r.Status
 		}
-		if r.Status == documents.StatusRejected {
+		if r.Status == model.StatusRejected {
 			m.RejectedOrders = append(m.RejectedOrders, r.Order)
 			m.task.RejectionConcerns = append(m.task.RejectionConcerns, r.Concerns)
 		}

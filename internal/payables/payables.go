@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/books"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/invoices"
@@ -112,7 +113,7 @@ type PurgeSteps struct {
 
 // Purge returns the purge steps.
 func Purge() PurgeSteps {
-	const invoice, order, account = documents.ClassInvoice, documents.ClassOrder, payment.ClassAccount
+	const invoice, order, account = model.ClassInvoice, model.ClassOrder, payment.ClassAccount
 	return PurgeSteps{
 		OpenWork:    openWork,
 		Forget:      forgetDocuments,
@@ -127,7 +128,7 @@ func Purge() PurgeSteps {
 			payment.WithHorizon(payment.ExpireLost, invoice, order, account),
 			payment.WithHorizon(books.Expire(matching.ForgetPurchases), invoice, order),
 			payment.WithHorizon(matching.ExpireOrders, order),
-			payment.WithHorizon(matching.ExpireCitations, documents.ClassDespatch),
+			payment.WithHorizon(matching.ExpireCitations, model.ClassDespatch),
 		},
 		ImportedNumbers: func(expire expiry.Func) expiry.Func { return payment.WithHorizon(expire, invoice) },
 		Accounts:        func(expire expiry.Func) expiry.Func { return payment.WithHorizon(expire, account) },

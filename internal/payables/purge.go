@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
@@ -78,7 +79,7 @@ func forgetDocuments(ctx context.Context, tx pgx.Tx, expired []documents.Due) er
 	if err := tx.SendBatch(ctx, notePurged(headers)).Close(); err != nil {
 		return fmt.Errorf("note the purge of unchecked documents: %w", err)
 	}
-	if err := matching.RememberInvoices(ctx, tx, byClass[documents.ClassInvoice]); err != nil {
+	if err := matching.RememberInvoices(ctx, tx, byClass[model.ClassInvoice]); err != nil {
 		return err
 	}
 	for _, partner := range slices.Sorted(maps.Keys(ids)) {
@@ -92,7 +93,7 @@ func forgetDocuments(ctx context.Context, tx pgx.Tx, expired []documents.Due) er
 			return err
 		}
 	}
-	if err := matching.RememberAdvices(ctx, tx, byClass[documents.ClassDespatch]); err != nil {
+	if err := matching.RememberAdvices(ctx, tx, byClass[model.ClassDespatch]); err != nil {
 		return err
 	}
 	return payment.Forget(ctx, tx, all, off)
@@ -106,7 +107,7 @@ func notePurged(gone []documents.Stored) *pgx.Batch {
 	today := time.Now().UTC().Format(time.DateOnly)
 	for i := range gone {
 		d := &gone[i]
-		if !d.Test && (d.Class == documents.ClassInvoice || d.Class == documents.ClassDespatch || d.Class == documents.ClassOrder) {
+		if !d.Test && (d.Class == model.ClassInvoice || d.Class == model.ClassDespatch || d.Class == model.ClassOrder) {
 			k := key{d.Partner, d.Class}
 			last[k] = max(last[k], d.PostedAt().UTC().Format(time.DateOnly), min(d.IssueDate, today))
 		}

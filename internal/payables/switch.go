@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/invoices"
 	"github.com/edigw/edigw/internal/payables/payment"
@@ -49,7 +50,7 @@ func ReviewSwitch(ctx context.Context, tx pgx.Tx, organisation string, members [
 
 // JudgeAccounts implements gateway.Gateway.JudgeAccounts. Without payment checks it does not decide, so the gateway
 // compares with the accounts that it has seen.
-func JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document) (known, decided bool, err error) {
+func JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *model.Document) (known, decided bool, err error) {
 	if p.PaymentChecksOff {
 		return false, false, nil
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/edigw/edigw/internal/api/sso"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/outbound/targets"
@@ -277,7 +278,7 @@ func (s *Server) newGateway() (err error) {
 		Pool: pool, Notices: s.database.notices, NoRoom: s.refuseDeliveries,
 		Spool:    &gateway.Spool{Dir: c.SpoolDir, Cap: c.SpoolCap, Gauge: s.metrics.SpoolBytes, NoRoom: s.spoolVolume.NoRoom},
 		SpoolDir: c.SpoolDir, Recent: s.responseCacheSize(), NewDocuments: &documents.Recent{},
-		Formats: formats.All(c.Tables), Handlers: documents.Handlers(), JudgeAccounts: payables.JudgeAccounts,
+		Formats: formats.All(c.Tables), Handlers: readers.Handlers(), JudgeAccounts: payables.JudgeAccounts,
 		Partner: directory.Partner, Partners: directory.Partners,
 		Senders: directory.BySender, Organisations: directory, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(directory.Counter()) },

@@ -12,7 +12,8 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // breaks has the handlers fail on documents whose number begins so, while it is on.
@@ -21,7 +22,7 @@ func (r *rig) breaks(begins string) (mend func()) {
 	r.gateway.Handlers = nil
 	for _, h := range whole {
 		inner := h.Map
-		h.Map = func(ic *edi.Interchange, n int, b *edi.Body, by *documents.Reading) (*documents.Document, []*edi.Error) {
+		h.Map = func(ic *edi.Interchange, n int, b *edi.Body, by *mapping.Reading) (*model.Document, []*edi.Error) {
 			d, errs := inner(ic, n, b, by)
 			if d != nil && strings.HasPrefix(d.Number, begins) {
 				panic("injected fault")

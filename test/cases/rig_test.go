@@ -27,8 +27,8 @@ import (
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/transport/httpin"
@@ -121,7 +121,7 @@ func newRigFrom(t *testing.T, from, settings string) *rig {
 // newGateway wires a gateway as the program does.
 func (r *rig) newGateway(log *slog.Logger, now func() time.Time) *gateway.Gateway {
 	return &gateway.Gateway{
-		Pool: r.pool, Formats: []gateway.Format{edifactFormat, x12Format}, Handlers: documents.Handlers(), Log: log,
+		Pool: r.pool, Formats: []gateway.Format{edifactFormat, x12Format}, Handlers: readers.Handlers(), Log: log,
 		Partner: r.directory.Partner, Senders: r.directory.BySender, Organisations: r.directory, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.directory.Counter()) },
 		Numbers:        &journal.Numbers{Pool: r.pool}, Later: r.later, Now: now,

@@ -13,6 +13,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/erptest"
@@ -52,7 +53,7 @@ func fromNow() adapter.BooksQuery {
 	return adapter.BooksQuery{Since: next}
 }
 
-func is(n documents.Number, want int64) bool {
+func is(n model.Number, want int64) bool {
 	return n.Valid() && n.Decimal().Equal(decimal.NewFromInt(want))
 }
 
@@ -152,7 +153,7 @@ func (b bill) announce(number string, quantity int64) *adapter.Invoice {
 		UBL: []byte("<DespatchAdvice><DespatchSupplierParty><Party><PartyIdentification><ID>" + b.gln() +
 			"</ID></PartyIdentification></Party></DespatchSupplierParty></DespatchAdvice>"),
 		Shipment: &adapter.Shipment{Arrival: b.due().Format(time.DateOnly), Lines: []adapter.ShipmentLine{{
-			Order: b.order, Item: ledger.Item{GTIN: stockGTIN}, Quantity: documents.NumberOf(decimal.NewFromInt(quantity)), Unit: "H87"}}},
+			Order: b.order, Item: ledger.Item{GTIN: stockGTIN}, Quantity: model.NumberOf(decimal.NewFromInt(quantity)), Unit: "H87"}}},
 	}
 }
 

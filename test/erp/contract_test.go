@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -73,7 +74,7 @@ func (b bill) handover(replacements ...string) *adapter.Invoice {
 		Original: adapter.File{Name: "original.edi", Content: []byte(b.edifact(1))},
 		Ref: adapter.Ref{Key: key, ID: key, Supplier: b.Name, VendorNumber: b.Code, Number: b.number, Credit: b.credit,
 			IssueDate: b.issued.Format(time.DateOnly), Currency: b.Currency,
-			Total: documents.NumberOf(b.total().decimal()), Tax: documents.NumberOf(b.vat().decimal())},
+			Total: model.NumberOf(b.total().decimal()), Tax: model.NumberOf(b.vat().decimal())},
 	}
 	if b.days != 0 {
 		in.DueDate = b.due().Format(time.DateOnly)

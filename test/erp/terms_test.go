@@ -11,9 +11,9 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/due"
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/odoo/json2"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	"github.com/edigw/edigw/internal/testkit/odoo"
 )
@@ -24,7 +24,7 @@ func (b bill) daysLater(days int) string { return b.issued.AddDate(0, 0, days).F
 
 func (b bill) discounted(percent int64, days int) *adapter.Invoice {
 	in := b.handover()
-	in.Discount = due.Discount{Percent: documents.NumberOf(decimal.NewFromInt(percent)), Until: b.daysLater(days)}
+	in.Discount = due.Discount{Percent: model.NumberOf(decimal.NewFromInt(percent)), Until: b.daysLater(days)}
 	return in
 }
 

@@ -18,8 +18,8 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
@@ -41,7 +41,7 @@ func newRig(t *testing.T) *rig {
 	log := slog.New(slog.DiscardHandler)
 	r := &rig{t: t, serial: 1_000_000}
 	r.Gateway = &gateway.Gateway{
-		Pool: pool, Formats: formats.All(nil), Handlers: documents.Handlers(), Log: log,
+		Pool: pool, Formats: formats.All(nil), Handlers: readers.Handlers(), Log: log,
 		Patience: 5 * time.Minute, Wait: 5 * time.Minute,
 		Senders:        func(edi.Party) []*partners.Partner { return []*partners.Partner{r.partner} },
 		Partner:        func(string) *partners.Partner { return r.partner },

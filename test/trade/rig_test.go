@@ -24,6 +24,7 @@ import (
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/payables/matching"
@@ -88,7 +89,7 @@ func newRig(t *testing.T, arrivals []arrival) *rig {
 	directory := &partners.Directory{Store: store}
 	check(t, directory.Load(ctx))
 	g := &gateway.Gateway{
-		Pool: pool, Formats: formats.All(nil), Handlers: documents.Handlers(), JudgeAccounts: payables.JudgeAccounts, Log: log,
+		Pool: pool, Formats: formats.All(nil), Handlers: readers.Handlers(), JudgeAccounts: payables.JudgeAccounts, Log: log,
 		Patience: 5 * time.Minute, Wait: 5 * time.Minute,
 		Partner: directory.Partner, Senders: directory.BySender, Organisations: directory, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(directory.Counter()) },

@@ -14,8 +14,8 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/secrecy"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Fields are classified by their JSON name, so that typed values and stored JSON are treated alike. Amounts also occur
@@ -92,7 +92,7 @@ func (r redaction) redact(v reflect.Value, name string) error {
 	case r == ofRequestURLs && v.Kind() == reflect.String:
 		v.SetString(secrecy.Failure(v.String()))
 		return nil
-	case t == reflect.TypeFor[documents.Number](), t == reflect.TypeFor[decimal.Decimal]():
+	case t == reflect.TypeFor[model.Number](), t == reflect.TypeFor[decimal.Decimal]():
 		if r == ofAmounts {
 			v.SetZero()
 		}

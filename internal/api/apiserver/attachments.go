@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/xmldoc"
 	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -63,10 +64,10 @@ func (c *call) downloadAttachment() error {
 }
 
 // attachmentOf returns the description of an embedded file.
-func (c *call) attachmentOf(d *documents.Stored, number string) (documents.Supporting, error) {
+func (c *call) attachmentOf(d *documents.Stored, number string) (model.Supporting, error) {
 	header, release, err := c.api.DocumentReader().Page(c.ctx(), d.Partner, d.ID, docread.Range{})
 	if err != nil {
-		return documents.Supporting{}, err
+		return model.Supporting{}, err
 	}
 	defer release()
 	for _, s := range header.Supporting() {
@@ -74,7 +75,7 @@ func (c *call) attachmentOf(d *documents.Stored, number string) (documents.Suppo
 			return s, nil
 		}
 	}
-	return documents.Supporting{}, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf(
+	return model.Supporting{}, &api.Problem{Status: http.StatusNotFound, Type: "not-found", Detail: fmt.Sprintf(
 		`document %s has no attachment %q; use an "attachment" number from the document's "supporting" list`, d.ID, number)}
 }
 
@@ -129,7 +130,7 @@ func (r *payloadReader) Read(b []byte) (int, error) {
 
 // attachmentName returns a safe file name for an attachment. A name whose extension is not that of a type that
 // EN 16931 or XRechnung allows gets the extension .bin, so that opening the download cannot run it.
-func attachmentName(s documents.Supporting) string {
+func attachmentName(s model.Supporting) string {
 	name := []rune(strings.TrimLeft(strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune(" .-_()", r) {
 			return r

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/bench/invoic"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // receiveWithAttachment posts a UBL invoice that embeds the file, and returns the path of its document.
@@ -52,7 +52,7 @@ func TestAttachmentNamesAreSafe(t *testing.T) {
 		"Prüfung 1.PDF": "Prüfung 1.PDF", `..\..\run.exe`: "run.exe.bin", "/etc/.profile": "profile.bin",
 		"a\"\r\nb.csv": "a___b.csv", "": "attachment-3.bin", strings.Repeat("x", 500) + ".png": strings.Repeat("x", 96) + ".png",
 	} {
-		if got := attachmentName(documents.Supporting{File: sent, Attachment: 3}); got != want {
+		if got := attachmentName(model.Supporting{File: sent, Attachment: 3}); got != want {
 			t.Errorf("%q: got %q, want %q", sent, got, want)
 		}
 	}

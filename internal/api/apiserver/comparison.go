@@ -9,8 +9,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The limits of a comparison in business terms.
@@ -51,13 +51,13 @@ type fact struct {
 }
 
 // compareDocuments compares a document with its original. Either may be nil.
-func compareDocuments(original, later *documents.Document, allowed access) api.DocumentComparison {
+func compareDocuments(original, later *model.Document, allowed access) api.DocumentComparison {
 	named := cmp.Or(later, original)
 	out := api.DocumentComparison{Class: named.Class, TypeCode: named.TypeCode, Number: compare.Clean(named.Number),
 		Absent: [2]bool{original == nil, later == nil}}
 	b := rowBuilder{allowed: allowed, oneSided: original == nil || later == nil}
-	original, later = cmp.Or(original, &documents.Document{}), cmp.Or(later, &documents.Document{})
-	b.acrossFormats = documents.FormatOf(original.MessageType) != documents.FormatOf(later.MessageType)
+	original, later = cmp.Or(original, &model.Document{}), cmp.Or(later, &model.Document{})
+	b.acrossFormats = model.FormatOf(original.MessageType) != model.FormatOf(later.MessageType)
 
 	b.addAll(summaryFacts(original), summaryFacts(later))
 	for i, pair := range pairLines(original, later) {
@@ -156,19 +156,19 @@ func displayed(text string) string {
 
 // pairLines returns the positions of corresponding lines, in the order of the later document. A line without a
 // counterpart is paired with -1.
-func pairLines(original, later *documents.Document) [][2]int {
-	item := func(l *documents.Line) string { return cmp.Or(l.GTIN, l.SupplierItem, l.BuyerItem, l.Description) }
+func pairLines(original, later *model.Document) [][2]int {
+	item := func(l *model.Line) string { return cmp.Or(l.GTIN, l.SupplierItem, l.BuyerItem, l.Description) }
 	pairs, taken := make([][2]int, len(later.Lines)), make([]bool, len(original.Lines))
 	for j := range pairs {
 		pairs[j] = [2]int{-1, j}
 	}
-	for _, keyOf := range []func(l *documents.Line, number string) [3]string{ // from the best evidence to the weakest
-		func(l *documents.Line, _ string) [3]string {
+	for _, keyOf := range []func(l *model.Line, number string) [3]string{ // from the best evidence to the weakest
+		func(l *model.Line, _ string) [3]string {
 			return [3]string{item(l), quantityOf(l.Quantity, l.Unit), locale.Amount(l.NetAmount, "") + l.Batch}
 		},
-		func(l *documents.Line, number string) [3]string { return [3]string{item(l), number} },
-		func(l *documents.Line, _ string) [3]string { return [3]string{item(l)} },
-		func(_ *documents.Line, number string) [3]string { return [3]string{number} },
+		func(l *model.Line, number string) [3]string { return [3]string{item(l), number} },
+		func(l *model.Line, _ string) [3]string { return [3]string{item(l)} },
+		func(_ *model.Line, number string) [3]string { return [3]string{number} },
 	} {
 		free := map[[3]string][]int{}
 		for i := range original.Lines {
@@ -197,7 +197,7 @@ func pairLines(original, later *documents.Document) [][2]int {
 	return pairs
 }
 
-func lineNumber(d *documents.Document, i int) string {
+func lineNumber(d *model.Document, i int) string {
 	return cmp.Or(d.Lines[i].No, strconv.Itoa(i+1))
 }
 

@@ -9,22 +9,21 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // summaryFacts returns the facts that identify a document, and those that say how much is paid to whom. They precede
 // the lines, so that no number of changed lines can push them off the page.
-func summaryFacts(d *documents.Document) []fact {
+func summaryFacts(d *model.Document) []fact {
 	essential := func(key string, needs access, value string, details ...string) fact {
 		return fact{label: locale.Say(key), needs: needs, essential: true, main: []string{value}, details: details}
 	}
 	ifChanged := func(key string, needs access, value string) fact {
 		return fact{label: locale.Say(key), needs: needs, main: []string{value}}
 	}
-	total := func(key string, n documents.Number) fact {
+	total := func(key string, n model.Number) fact {
 		return fact{label: locale.Say(key), needs: withTotals, details: []string{locale.Amount(n, d.Currency)}}
 	}
-	isCredit := documents.IsCreditNote(d.TypeCode)
+	isCredit := model.IsCreditNote(d.TypeCode)
 	kind := ifChanged("comparison.type", identifiersOnly, cmp.Or(locale.Optional("documents.type."+d.TypeCode), typeName(d)))
 	kind.essential = isCredit
 	summary, t := identity.Summarise(d), &d.Totals
@@ -48,28 +47,28 @@ func summaryFacts(d *documents.Document) []fact {
 	}
 }
 
-func typeName(d *documents.Document) string {
+func typeName(d *model.Document) string {
 	if d.Class == "" {
 		return ""
 	}
 	return joined(" ", locale.Word("messages.class", d.Class), d.TypeCode)
 }
 
-func functionName(d *documents.Document) string {
+func functionName(d *model.Document) string {
 	if d.Class == "" {
 		return ""
 	}
 	return locale.Word("comparison.function", d.Revision())
 }
 
-func amountUnlessZero(n documents.Number, currency string) string {
+func amountUnlessZero(n model.Number, currency string) string {
 	if n.Decimal().IsZero() {
 		return ""
 	}
 	return locale.Amount(n, currency)
 }
 
-func firstStated(a, b documents.Number) documents.Number {
+func firstStated(a, b model.Number) model.Number {
 	if a.Valid() {
 		return a
 	}
@@ -77,7 +76,7 @@ func firstStated(a, b documents.Number) documents.Number {
 }
 
 // dueUnlessTotal returns the amount due, or "" if it only repeats the total.
-func dueUnlessTotal(d *documents.Document) string {
+func dueUnlessTotal(d *model.Document) string {
 	due := locale.Amount(d.Totals.Payable, d.Currency)
 	if due == locale.Amount(firstStated(d.Totals.TaxInclusive, d.Totals.Payable), d.Currency) {
 		return ""
@@ -85,7 +84,7 @@ func dueUnlessTotal(d *documents.Document) string {
 	return due
 }
 
-func banksOf(d *documents.Document) string {
+func banksOf(d *model.Document) string {
 	var banks []string
 	for _, p := range d.Detail.Parties {
 		for _, a := range p.Accounts {
@@ -96,7 +95,7 @@ func banksOf(d *documents.Document) string {
 }
 
 // detailFacts returns the other facts outside the lines.
-func detailFacts(d *documents.Document) (facts []fact) {
+func detailFacts(d *model.Document) (facts []fact) {
 	add := func(label string, values ...string) {
 		facts = append(facts, fact{label: label, needs: allValues, details: values})
 	}
@@ -144,7 +143,7 @@ func detailFacts(d *documents.Document) (facts []fact) {
 }
 
 // lineFact describes the line at position i, or nothing if i is negative.
-func lineFact(d *documents.Document, i int) fact {
+func lineFact(d *model.Document, i int) fact {
 	if i < 0 {
 		return fact{}
 	}
@@ -174,7 +173,7 @@ func lineFact(d *documents.Document, i int) fact {
 }
 
 // lineAdjustments lists the allowances and charges of a line.
-func lineAdjustments(l *documents.Line, currency string) string {
+func lineAdjustments(l *model.Line, currency string) string {
 	if l.Detail == nil {
 		return ""
 	}
@@ -186,8 +185,8 @@ func lineAdjustments(l *documents.Line, currency string) string {
 }
 
 // packageFact lists the packages of d that the other document does not have.
-func packageFact(d, other *documents.Document) fact {
-	describe := func(p documents.Package) string {
+func packageFact(d, other *model.Document) fact {
+	describe := func(p model.Package) string {
 		kind := cmp.Or(locale.Optional("documents.package."+p.Type), p.Type)
 		return joined(" ", joined(" × ", quantityOf(p.Quantity, ""), kind), p.SSCC)
 	}
@@ -214,7 +213,7 @@ func labelled(key, value string) string {
 }
 
 // quantityOf formats a quantity without trailing zeros, so that equal quantities have equal texts.
-func quantityOf(n documents.Number, unit string) string {
+func quantityOf(n model.Number, unit string) string {
 	if !n.Valid() {
 		return ""
 	}
@@ -224,7 +223,7 @@ func quantityOf(n documents.Number, unit string) string {
 	return locale.Quantity(n, unit)
 }
 
-func percentOf(n documents.Number) string { return labelled("comparison.percent", quantityOf(n, "")) }
+func percentOf(n model.Number) string { return labelled("comparison.percent", quantityOf(n, "")) }
 
 func periodOf(count, period string) string {
 	if days, err := strconv.Atoi(count); err == nil && cmp.Or(period, "D") == "D" {

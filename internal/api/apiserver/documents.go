@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -153,7 +154,7 @@ func (c *call) documentFilter() (f documents.Filter, err error) {
 	if f.State == documents.StateLive { // in the store, it also covers the documents that are no longer in effect
 		f.State, f.Live = "", true
 	}
-	for name, into := range map[string]*documents.Number{"amount_from": &f.AmountFrom, "amount_to": &f.AmountTo} {
+	for name, into := range map[string]*model.Number{"amount_from": &f.AmountFrom, "amount_to": &f.AmountTo} {
 		if v := c.text[name]; v != "" {
 			if err := into.UnmarshalJSON([]byte(v)); err != nil {
 				return f, err

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -11,8 +12,8 @@ import (
 func TestDocumentIsReadInPages(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	path := api.Path("documents", r.Stock("acme", 1, func(_ int, d *documents.Document) {
-		d.Lines, d.LineCount = []documents.Line{{No: "1"}, {No: "2"}, {No: "3"}}, 3
+	path := api.Path("documents", r.Stock("acme", 1, func(_ int, d *model.Document) {
+		d.Lines, d.LineCount = []model.Line{{No: "1"}, {No: "2"}, {No: "3"}}, 3
 	})[0])
 	for query, want := range map[string]string{
 		"": "123", "?count=0": "", "?offset=1": "23", "?offset=1&count=1": "2", "?offset=999999999999&count=999999999999": "",

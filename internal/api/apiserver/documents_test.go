@@ -10,15 +10,15 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestDocumentsAreSearched(t *testing.T) {
 	t.Parallel()
 	r := filled(t)
-	order := func(i int, d *documents.Document) {
-		d.OrderReference, d.Supplier, d.Buyer = "PO-1", documents.Name{ID: "S-1", Name: "Muster & Söhne"}, documents.Name{Name: "Nord"}
+	order := func(i int, d *model.Document) {
+		d.OrderReference, d.Supplier, d.Buyer = "PO-1", model.Name{ID: "S-1", Name: "Muster & Söhne"}, model.Name{Name: "Nord"}
 		d.Lines[0].GTIN, d.Lines[0].OrderReference = "9520000001018", "PO-9"
 	}
 	r.Stock("acme", 1, order)

@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -72,7 +73,7 @@ func (r *subjectReader) addToGroup(g *api.DriftCause, members []queue.Item) (err
 		g.Partial = g.Partial || len(docs) == 0
 		for _, d := range docs {
 			if d.amount.Valid() {
-				g.Amounts = documents.AddMoney(g.Amounts, documents.Money{Currency: d.currency, Amount: d.amount})
+				g.Amounts = documents.AddMoney(g.Amounts, model.Money{Currency: d.currency, Amount: d.amount})
 			}
 		}
 	}

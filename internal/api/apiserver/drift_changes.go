@@ -30,15 +30,15 @@ const (
 type changeTable struct {
 	difference.Table
 	documents []api.ChangedDocument
-	amounts   [][]documents.Money // what each of them asks for, less what its original does
+	amounts   [][]model.Money // what each of them asks for, less what its original does
 }
 
-func (t *changeTable) add(d api.ChangedDocument, changes difference.Difference, before, after documents.Money) {
+func (t *changeTable) add(d api.ChangedDocument, changes difference.Difference, before, after model.Money) {
 	d.Number = displayed(d.Number)
 	d.Credit = after.Amount.Valid() && after.Amount.Sign() < 0
-	var amounts []documents.Money
+	var amounts []model.Money
 	if before.Amount.Valid() {
-		amounts = documents.AddMoney(amounts, documents.Money{Currency: before.Currency, Amount: model.Neg(before.Amount)})
+		amounts = documents.AddMoney(amounts, model.Money{Currency: before.Currency, Amount: model.Neg(before.Amount)})
 	}
 	if after.Amount.Valid() {
 		amounts = documents.AddMoney(amounts, after)
@@ -105,7 +105,7 @@ func (c *call) addHeldChanges(t *changeTable, a *dedup.Alert, k *dedup.Key, v *d
 	if err != nil {
 		return err
 	}
-	changes, owed := map[int]difference.Difference{}, map[int]documents.Money{}
+	changes, owed := map[int]difference.Difference{}, map[int]model.Money{}
 	if v.Length <= maxCompared {
 		if owed, err = c.owedIn(a.Partner, v); err != nil {
 			return err
@@ -113,7 +113,7 @@ func (c *call) addHeldChanges(t *changeTable, a *dedup.Alert, k *dedup.Key, v *d
 		err = c.api.Gateway.CompareHeld(c.ctx(), k, v, held, func(i int, r *compare.Result) { changes[i] = difference.OfSegments(r) })
 	}
 	for _, m := range held {
-		var before documents.Money
+		var before model.Money
 		if _, mapped := owed[m.Index]; mapped && m.Original != nil && m.Original.CancelledBy == nil {
 			before = owedFor(&m.Original.Document)
 		}
@@ -124,7 +124,7 @@ func (c *call) addHeldChanges(t *changeTable, a *dedup.Alert, k *dedup.Key, v *d
 
 func (c *call) addResentChanges(t *changeTable, a *dedup.Alert, original, later *dedup.Variant) error {
 	var texts [2][]byte
-	var owed [2]map[int]documents.Money
+	var owed [2]map[int]model.Money
 	for side, v := range []*dedup.Variant{original, later} {
 		var err error
 		if texts[side], err = c.payload(a.Partner, v); err != nil || texts[side] == nil {
@@ -141,8 +141,8 @@ func (c *call) addResentChanges(t *changeTable, a *dedup.Alert, original, later 
 }
 
 // owedIn returns the amounts that the documents of a payload ask for, by message index.
-func (c *call) owedIn(partner string, v *dedup.Variant) (map[int]documents.Money, error) {
-	owed := map[int]documents.Money{}
+func (c *call) owedIn(partner string, v *dedup.Variant) (map[int]model.Money, error) {
+	owed := map[int]model.Money{}
 	err := c.api.Gateway.CarriedBy(c.ctx(), partner, v, func(int) bool { return true }, func(m gateway.Carried) error {
 		if m.Document != nil {
 			owed[m.Index] = owedFor(m.Document)
@@ -155,14 +155,14 @@ func (c *call) owedIn(partner string, v *dedup.Variant) (map[int]documents.Money
 	return owed, err
 }
 
-func owedFor(d *documents.Document) documents.Money {
-	return documents.Money{Currency: d.Currency, Amount: d.Owed()}
+func owedFor(d *model.Document) model.Money {
+	return model.Money{Currency: d.Currency, Amount: d.Owed()}
 }
 
 // renderChanges words a table for the caller.
 func (c *call) renderChanges(t *changeTable) *api.ChangeTable {
 	out := &api.ChangeTable{Withheld: !c.who.SeesPayloads() || !c.who.SeesAmounts()}
-	sum := func(sums []documents.Money, document int) []documents.Money {
+	sum := func(sums []model.Money, document int) []model.Money {
 		for _, m := range t.amounts[document] {
 			if c.who.SeesAmounts() {
 				sums = documents.AddMoney(sums, m)
@@ -170,7 +170,7 @@ func (c *call) renderChanges(t *changeTable) *api.ChangeTable {
 		}
 		return sums
 	}
-	isZero := func(m documents.Money) bool { return m.Amount.Sign() == 0 }
+	isZero := func(m model.Money) bool { return m.Amount.Sign() == 0 }
 	for _, g := range t.Groups() {
 		out.Uncompared = out.Uncompared || g.Field.Facet == difference.Unlisted
 		group := api.ChangeGroup{Label: queue.NameField(g.Field), Segment: g.Field.Segment, Documents: g.Documents,

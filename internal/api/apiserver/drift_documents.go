@@ -7,6 +7,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -19,7 +20,7 @@ const (
 
 // versionPair is a document in the original payload and in the later one. Either may be nil.
 type versionPair struct {
-	original, later *documents.Document
+	original, later *model.Document
 	stored          *documents.Stored // the stored document of which later is a version, if that is known
 }
 
@@ -85,7 +86,7 @@ func (c *call) comparableIn(partner string, v *dedup.Variant) (carried []gateway
 }
 
 func isComparable(m gateway.Carried) bool {
-	return m.Document != nil && m.Document.Class != documents.ClassGeneric
+	return m.Document != nil && m.Document.Class != model.ClassGeneric
 }
 
 // heldPairs pairs the documents that an alert holds with their stored originals.
@@ -162,12 +163,12 @@ func (c *call) resentPairs(a *dedup.Alert, k *dedup.Key, carried []gateway.Carri
 
 // pairByNumber pairs documents of the same class and number. If that leaves one on each side, it pairs these too.
 func pairByNumber(before, after []gateway.Carried) (pairs []versionPair) {
-	keyOf := func(d *documents.Document) [2]string { return [2]string{d.Class, d.Number} }
-	free := map[[2]string][]*documents.Document{}
+	keyOf := func(d *model.Document) [2]string { return [2]string{d.Class, d.Number} }
+	free := map[[2]string][]*model.Document{}
 	for _, m := range before {
 		free[keyOf(m.Document)] = append(free[keyOf(m.Document)], m.Document)
 	}
-	take := func(like *documents.Document) (d *documents.Document) {
+	take := func(like *model.Document) (d *model.Document) {
 		if list := free[keyOf(like)]; len(list) > 0 {
 			d, free[keyOf(like)] = list[0], list[1:]
 		}
@@ -194,7 +195,7 @@ func pairByNumber(before, after []gateway.Carried) (pairs []versionPair) {
 
 // storedFrom returns the stored document that a variant brought as d or, while the alert is undecided, its latest
 // revision. It returns nil if there is none.
-func (c *call) storedFrom(a *dedup.Alert, v *dedup.Variant, d *documents.Document) (*documents.Stored, error) {
+func (c *call) storedFrom(a *dedup.Alert, v *dedup.Variant, d *model.Document) (*documents.Stored, error) {
 	if d.Number == "" {
 		return nil, nil
 	}
@@ -209,7 +210,7 @@ func (c *call) storedFrom(a *dedup.Alert, v *dedup.Variant, d *documents.Documen
 
 // comparableDocument reads a whole stored document within the memory budget of the comparison. It returns nil if the
 // document is too large, or has been purged.
-func (c *call) comparableDocument(d *documents.Stored) (*documents.Document, error) {
+func (c *call) comparableDocument(d *documents.Stored) (*model.Document, error) {
 	whole, err := c.wholeDocument(d, maxComparedDocument)
 	if errors.Is(err, documents.ErrNotFound) {
 		return nil, nil

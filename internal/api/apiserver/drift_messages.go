@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -79,8 +80,8 @@ func (c *call) listOriginals(a *dedup.Alert, held *identity.Facts, out *api.Drif
 		follows := func(later documents.Candidate) bool {
 			return later.Live && later.Partner == d.Partner && later.Lineage == d.Lineage
 		}
-		cancels := d.Revision() == documents.RevisionCancel
-		if d.Live || cancels && held.Revision != documents.RevisionCancel && !slices.ContainsFunc(all[i+1:], follows) {
+		cancels := d.Revision() == model.RevisionCancel
+		if d.Live || cancels && held.Revision != model.RevisionCancel && !slices.ContainsFunc(all[i+1:], follows) {
 			out.Originals = append(out.Originals, api.PossibleOriginal{ID: d.ID, Partner: d.Partner,
 				Supplier: issuerOf(&d.Document), IssueDate: d.IssueDate, Cancellation: cancels})
 		}
@@ -118,7 +119,7 @@ func (c *call) listHeld(a *dedup.Alert, k *dedup.Key, out *api.DriftDetail) (cov
 }
 
 // issuerOf returns the name of a document's issuer, or else its identifier.
-func issuerOf(d *documents.Document) string { return cmp.Or(briefOf(d).supplier, d.Issuer.Value) }
+func issuerOf(d *model.Document) string { return cmp.Or(briefOf(d).supplier, d.Issuer.Value) }
 
 // heldVariant returns the payload of an undecided document alert, or nil. k is nil if it has been purged.
 func heldVariant(a *dedup.Alert, k *dedup.Key) *dedup.Variant {

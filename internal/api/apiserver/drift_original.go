@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -74,7 +75,7 @@ func uncompared(names []string) string {
 
 // wholeDocument reads a document with its lines within the memory budget of the comparison. It returns nil if that
 // would take more than limit bytes.
-func (c *call) wholeDocument(d *documents.Stored, limit int64) (*documents.Document, error) {
+func (c *call) wholeDocument(d *documents.Stored, limit int64) (*model.Document, error) {
 	size, err := c.api.Documents.Measure(c.ctx(), d.Partner, []uuid.UUID{d.ID}, true)
 	if err != nil || size.Whole() > limit {
 		return nil, err
@@ -117,8 +118,8 @@ func (c *call) originalOfHeld(a *dedup.Alert, later *dedup.Variant, carries func
 		if err != nil {
 			return o, err
 		}
-		otherFormat := d != nil && documents.FormatOf(d.MessageType) != documents.FormatOf(m.Document.MessageType)
-		byFacts := otherFormat && d.Class != documents.ClassGeneric && (!found || pairs != nil)
+		otherFormat := d != nil && model.FormatOf(d.MessageType) != model.FormatOf(m.Document.MessageType)
+		byFacts := otherFormat && d.Class != model.ClassGeneric && (!found || pairs != nil)
 		if byFacts { // the stored document is compared, so the original payload is not needed
 			before, err := c.wholeDocument(d, math.MaxInt64)
 			if err != nil {
@@ -174,7 +175,7 @@ func recordedOriginal(drift *api.DriftDetail, index int) *dedup.Earlier {
 
 // standingFor returns the document with which to compare a held one, or nil if none is stored. It searches by number
 // only if no original was recorded.
-func (c *call) standingFor(a *dedup.Alert, index int, held *documents.Document, recorded *dedup.Earlier) (*documents.Stored, error) {
+func (c *call) standingFor(a *dedup.Alert, index int, held *model.Document, recorded *dedup.Earlier) (*documents.Stored, error) {
 	if recorded != nil {
 		d, err := c.api.Documents.GetPart(c.ctx(), recorded.Partner, recorded.ID, documents.Columns)
 		// A correction that was applied meanwhile has changed what the held document would replace.
@@ -197,7 +198,7 @@ func (c *call) standingFor(a *dedup.Alert, index int, held *documents.Document, 
 		}
 	}
 	// The key as a stored document gives it.
-	key := (&documents.Document{Test: held.Test || a.Test, Issuer: held.Issuer, Class: held.Class, TypeCode: held.TypeCode, Number: held.Number, IssueDate: held.IssueDate}).GuardKey()
+	key := (&model.Document{Test: held.Test || a.Test, Issuer: held.Issuer, Class: held.Class, TypeCode: held.TypeCode, Number: held.Number, IssueDate: held.IssueDate}).GuardKey()
 	list = slices.DeleteFunc(list, func(d documents.Stored) bool {
 		return d.GuardKey() != key || !a.Undecided() && (d.MessageID == a.MessageID || d.PostedAt().After(a.Updated))
 	})

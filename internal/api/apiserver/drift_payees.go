@@ -19,6 +19,7 @@ import (
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/store/approval"
@@ -183,7 +184,7 @@ type payeeJudge struct {
 type accountHistory struct{ supplierKnown, trusted bool }
 
 // choicesToConfirm returns the decisions that would accept new payment details with an invoice. original may be nil.
-func (j payeeJudge) choicesToConfirm(original, invoice *documents.Document, details string) ([]gateway.Choice, error) {
+func (j payeeJudge) choicesToConfirm(original, invoice *model.Document, details string) ([]gateway.Choice, error) {
 	redirects := payment.Redirection{Account: true}
 	if original != nil {
 		redirects = payment.RedirectionFrom(original, invoice)
@@ -213,7 +214,7 @@ func (j payeeJudge) choicesToConfirm(original, invoice *documents.Document, deta
 }
 
 // sameSupplier reports whether two invoices may be from one supplier, because they share an identifier or the name.
-func (j payeeJudge) sameSupplier(a, b *documents.Document) bool {
+func (j payeeJudge) sameSupplier(a, b *model.Document) bool {
 	owner := identity.Owner{Organisation: j.owner.Organisation, Partner: j.owner.ID}
 	first, second := identity.Summarise(a).AccountUses(owner), identity.Summarise(b).AccountUses(owner)
 	return first == nil || second == nil || slices.ContainsFunc(first, func(x identity.AccountUse) bool {
@@ -242,8 +243,8 @@ func (c *call) invoicesIn(partner string, v *dedup.Variant, wanted func(index in
 
 // originalInvoices returns the originals of the invoices of payload v, by message index. named is that of the only one, or zero.
 func (c *call) originalInvoices(a *dedup.Alert, k *dedup.Key, v *dedup.Variant, named uuid.UUID, stated []gateway.Carried,
-) (map[int]*documents.Document, error) {
-	originals := map[int]*documents.Document{}
+) (map[int]*model.Document, error) {
+	originals := map[int]*model.Document{}
 	switch {
 	case named != uuid.Nil:
 		partner, err := c.api.Documents.PartnerOf(c.ctx(), named)
@@ -269,7 +270,7 @@ func (c *call) originalInvoices(a *dedup.Alert, k *dedup.Key, v *dedup.Variant, 
 		return originals, nil
 	}
 	before, err := c.invoicesIn(a.Partner, k.Find([32]byte(a.Original)), func(int) bool { return true })
-	indexes := map[*documents.Document]int{}
+	indexes := map[*model.Document]int{}
 	for _, m := range stated {
 		indexes[m.Document] = m.Index
 	}

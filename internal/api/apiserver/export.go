@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -72,7 +73,7 @@ func (c *call) exportFormat() (f exportFormat, err error) {
 		lines := c.text["rows"] == "lines"
 		return exportFormat{"text/csv; charset=utf-8", ".csv", lines, func(e *export) exportWriter { return newCSVExport(e, lines) }}, nil
 	case "ubl":
-		if class := c.text["class"]; class != "" && class != documents.ClassInvoice {
+		if class := c.text["class"]; class != "" && class != model.ClassInvoice {
 			return f, unfitParameter("format=ubl supports only invoices, not class=%s", class)
 		}
 		return exportFormat{"application/zip", ".zip", true, newUBLExport}, nil
@@ -114,7 +115,7 @@ func (c *call) exportDocuments() error {
 	}
 	f.WithoutTests = c.text["include_tests"] == "" // a test invoice must not reach accounting by accident
 	if format.ending == ".zip" {
-		f.Class = documents.ClassInvoice
+		f.Class = model.ClassInvoice
 	}
 	mediaType, _, _ := strings.Cut(format.contentType, ";")
 	if !c.acceptsAny(mediaType, octetStream) {

@@ -23,11 +23,11 @@ import (
 // or of one without lines.
 type csvRow struct {
 	*documents.Stored
-	line *documents.Line
+	line *model.Line
 	at   int // position of the line, from 1
 
-	adjustments map[string]string       // the adjustmentCells of the document
-	figures     documents.BreakdownLine // of the line of an invoice
+	adjustments map[string]string   // the adjustmentCells of the document
+	figures     model.BreakdownLine // of the line of an invoice
 }
 
 // csvColumn is a column. Its names are those of the tables, and never change their
@@ -42,12 +42,12 @@ func ofDocument(name string, text bool, of func(*documents.Stored) string) csvCo
 	return csvColumn{name, func(r csvRow) string { return of(r.Stored) }, text}
 }
 
-func number(name string, of func(*documents.Stored) documents.Number) csvColumn {
+func number(name string, of func(*documents.Stored) model.Number) csvColumn {
 	return ofDocument(name, false, func(d *documents.Stored) string { return of(d).String() })
 }
 
 // ofLine is of a row that has one, else empty.
-func ofLine(name string, text bool, of func(*documents.Line) string) csvColumn {
+func ofLine(name string, text bool, of func(*model.Line) string) csvColumn {
 	return csvColumn{name, func(r csvRow) string {
 		if r.line == nil {
 			return ""
@@ -81,15 +81,15 @@ var documentColumns = []csvColumn{
 	ofDocument("order_reference", true, func(d *documents.Stored) string { return d.OrderReference }),
 	ofDocument("currency", true, func(d *documents.Stored) string { return d.Currency }),
 	ofDocument("due_date", false, func(d *documents.Stored) string { return d.DueDate }),
-	number("line_total", func(d *documents.Stored) documents.Number { return d.Totals.Lines }),
-	number("allowance_total", func(d *documents.Stored) documents.Number { return d.Totals.Allowances }),
-	number("charge_total", func(d *documents.Stored) documents.Number { return d.Totals.Charges }),
-	number("tax_exclusive", func(d *documents.Stored) documents.Number { return d.Totals.TaxExclusive }),
-	number("tax_total", func(d *documents.Stored) documents.Number { return d.Totals.Tax }),
-	number("tax_inclusive", func(d *documents.Stored) documents.Number { return d.Totals.TaxInclusive }),
-	number("prepaid", func(d *documents.Stored) documents.Number { return d.Totals.Prepaid }),
-	number("rounding", func(d *documents.Stored) documents.Number { return d.Totals.Rounding }),
-	number("payable", func(d *documents.Stored) documents.Number { return d.Totals.Payable }),
+	number("line_total", func(d *documents.Stored) model.Number { return d.Totals.Lines }),
+	number("allowance_total", func(d *documents.Stored) model.Number { return d.Totals.Allowances }),
+	number("charge_total", func(d *documents.Stored) model.Number { return d.Totals.Charges }),
+	number("tax_exclusive", func(d *documents.Stored) model.Number { return d.Totals.TaxExclusive }),
+	number("tax_total", func(d *documents.Stored) model.Number { return d.Totals.Tax }),
+	number("tax_inclusive", func(d *documents.Stored) model.Number { return d.Totals.TaxInclusive }),
+	number("prepaid", func(d *documents.Stored) model.Number { return d.Totals.Prepaid }),
+	number("rounding", func(d *documents.Stored) model.Number { return d.Totals.Rounding }),
+	number("payable", func(d *documents.Stored) model.Number { return d.Totals.Payable }),
 	ofDocument("line_count", false, func(d *documents.Stored) string { return strconv.Itoa(d.LineCount) }),
 	ofDocument("package_count", false, func(d *documents.Stored) string { return strconv.Itoa(d.PackageCount) }),
 	ofDocument("message_id", true, func(d *documents.Stored) string { return d.MessageID }),
@@ -110,26 +110,26 @@ var lineColumns = []csvColumn{
 		}
 		return strconv.Itoa(r.at)
 	}, false},
-	ofLine("line_no", true, func(l *documents.Line) string { return l.No }),
-	ofLine("sub_of", true, func(l *documents.Line) string { return l.SubOf }),
+	ofLine("line_no", true, func(l *model.Line) string { return l.No }),
+	ofLine("sub_of", true, func(l *model.Line) string { return l.SubOf }),
 	{"line_sscc", func(r csvRow) string { return r.sscc() }, true},
-	ofLine("gtin", true, func(l *documents.Line) string { return l.GTIN }),
-	ofLine("supplier_item", true, func(l *documents.Line) string { return l.SupplierItem }),
-	ofLine("buyer_item", true, func(l *documents.Line) string { return l.BuyerItem }),
-	ofLine("description", true, func(l *documents.Line) string { return l.Description }),
-	ofLine("quantity", false, func(l *documents.Line) string { return l.Quantity.String() }),
-	ofLine("unit", true, func(l *documents.Line) string { return l.Unit }),
-	ofLine("ordered_quantity", false, func(l *documents.Line) string { return l.Ordered.String() }),
-	ofLine("price", false, func(l *documents.Line) string { return l.Price.String() }),
-	ofLine("price_basis", false, func(l *documents.Line) string { return l.PriceBasis.String() }),
-	ofLine("price_unit", true, func(l *documents.Line) string { return l.PriceUnit }),
-	ofLine("net_amount", false, func(l *documents.Line) string { return l.NetAmount.String() }),
-	ofLine("tax_category", true, func(l *documents.Line) string { return l.TaxCategory }),
-	ofLine("tax_rate", false, func(l *documents.Line) string { return l.TaxRate.String() }),
-	ofLine("line_order", true, func(l *documents.Line) string { return l.OrderReference }),
-	ofLine("order_line", true, func(l *documents.Line) string { return l.OrderLine }),
-	ofLine("batch", true, func(l *documents.Line) string { return l.Batch }),
-	ofLine("best_before", false, func(l *documents.Line) string { return l.BestBefore }),
+	ofLine("gtin", true, func(l *model.Line) string { return l.GTIN }),
+	ofLine("supplier_item", true, func(l *model.Line) string { return l.SupplierItem }),
+	ofLine("buyer_item", true, func(l *model.Line) string { return l.BuyerItem }),
+	ofLine("description", true, func(l *model.Line) string { return l.Description }),
+	ofLine("quantity", false, func(l *model.Line) string { return l.Quantity.String() }),
+	ofLine("unit", true, func(l *model.Line) string { return l.Unit }),
+	ofLine("ordered_quantity", false, func(l *model.Line) string { return l.Ordered.String() }),
+	ofLine("price", false, func(l *model.Line) string { return l.Price.String() }),
+	ofLine("price_basis", false, func(l *model.Line) string { return l.PriceBasis.String() }),
+	ofLine("price_unit", true, func(l *model.Line) string { return l.PriceUnit }),
+	ofLine("net_amount", false, func(l *model.Line) string { return l.NetAmount.String() }),
+	ofLine("tax_category", true, func(l *model.Line) string { return l.TaxCategory }),
+	ofLine("tax_rate", false, func(l *model.Line) string { return l.TaxRate.String() }),
+	ofLine("line_order", true, func(l *model.Line) string { return l.OrderReference }),
+	ofLine("order_line", true, func(l *model.Line) string { return l.OrderLine }),
+	ofLine("batch", true, func(l *model.Line) string { return l.Batch }),
+	ofLine("best_before", false, func(l *model.Line) string { return l.BestBefore }),
 }
 
 // The currency columns were added later and follow all others, so that no column changes its position.
@@ -155,7 +155,7 @@ var (
 
 // The signed columns can be added up: they are negative for a credit, and empty unless the document is live and no test.
 var (
-	signedColumn = number("signed_amount", func(d *documents.Stored) documents.Number {
+	signedColumn = number("signed_amount", func(d *documents.Stored) model.Number {
 		return signedLike(d, d.Totals.Due())
 	})
 	signedLineColumn = csvColumn{"signed_net_amount", func(r csvRow) string {
@@ -164,9 +164,9 @@ var (
 )
 
 // signedLike returns an amount of d with the sign of its booking.
-func signedLike(d *documents.Stored, amount documents.Number) documents.Number {
+func signedLike(d *documents.Stored, amount model.Number) model.Number {
 	if d.PublishedState() != documents.StateLive || d.Test || !amount.Valid() {
-		return documents.Number{}
+		return model.Number{}
 	}
 	if total := d.Totals.Due(); model.Signed(msgtype.EffectOf(d.TypeCode) == msgtype.Credit, total).Sign() != total.Sign() {
 		return model.Neg(amount)
@@ -256,7 +256,7 @@ func (w *csvExport) write(d *documents.Stored) error {
 	if !w.lines || len(d.Lines) == 0 {
 		return w.document(row)
 	}
-	var figures []documents.BreakdownLine
+	var figures []model.BreakdownLine
 	if d.HasBreakdown() {
 		figures = amounts.Breakdown(&d.Document).Lines
 	}

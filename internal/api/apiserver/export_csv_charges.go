@@ -6,7 +6,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // The columns for allowances and charges follow the currency columns. Those of the document repeat in each line's row.
@@ -31,7 +31,7 @@ func adjustmentColumnsOf(prefix string, cells func(csvRow) map[string]string) (l
 }
 
 // adjustmentCells returns the values of adjustmentColumnsOf by column name.
-func adjustmentCells(list []documents.Adjustment) map[string]string {
+func adjustmentCells(list []model.Adjustment) map[string]string {
 	if len(list) == 0 {
 		return nil
 	}
@@ -42,7 +42,7 @@ func adjustmentCells(list []documents.Adjustment) map[string]string {
 }
 
 // csvAmount returns the amount of a with the sign that the sender uses: an ordinary allowance is positive.
-func csvAmount(a documents.Adjustment) decimal.Decimal {
+func csvAmount(a model.Adjustment) decimal.Decimal {
 	if a.Source.Charge {
 		return a.Value.Decimal()
 	}
@@ -50,8 +50,8 @@ func csvAmount(a documents.Adjustment) decimal.Decimal {
 }
 
 // adjustmentSum returns the sum of the charges or allowances, or "" if there are none or an amount is unknown.
-func adjustmentSum(list []documents.Adjustment, charge bool) string {
-	var sum documents.Number
+func adjustmentSum(list []model.Adjustment, charge bool) string {
+	var sum model.Number
 	for _, a := range list {
 		if a.Source.Charge != charge {
 			continue
@@ -59,7 +59,7 @@ func adjustmentSum(list []documents.Adjustment, charge bool) string {
 		if !a.Value.Valid() {
 			return ""
 		}
-		sum = documents.NumberOf(sum.Decimal().Add(csvAmount(a)))
+		sum = model.NumberOf(sum.Decimal().Add(csvAmount(a)))
 	}
 	return sum.String()
 }
@@ -68,7 +68,7 @@ func adjustmentSum(list []documents.Adjustment, charge bool) string {
 const maxCSVAdjustments = 50
 
 // adjustmentList itemises the charges or allowances, such as "FC Freight 40.00 | HD 2% 3.10 (derived)".
-func adjustmentList(list []documents.Adjustment, charge bool) string {
+func adjustmentList(list []model.Adjustment, charge bool) string {
 	var items []string
 	for _, a := range list {
 		if a.Source.Charge != charge {
@@ -83,7 +83,7 @@ func adjustmentList(list []documents.Adjustment, charge bool) string {
 			words = append(words, a.Source.Percent.String()+"%")
 		}
 		if a.Value.Valid() {
-			words = append(words, documents.NumberOf(csvAmount(a)).String())
+			words = append(words, model.NumberOf(csvAmount(a)).String())
 		}
 		if a.Derived {
 			words = append(words, "(derived)")

@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestTestDocumentsAreExportedOnlyOnRequest(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	ids := r.Stock("acme", 2, func(i int, d *documents.Document) { d.Test = i == 0 })
+	ids := r.Stock("acme", 2, func(i int, d *model.Document) { d.Test = i == 0 })
 	for _, format := range []string{"jsonl", "csv", "ubl"} {
 		for query, want := range map[string]string{"": "1", "&include_tests=true": "2"} {
 			if resp, _, err := r.Exported("format=" + format + query); err != nil || resp.Trailer.Get(exportedTrailer) != want {
@@ -33,10 +33,10 @@ func TestTestDocumentsAreExportedOnlyOnRequest(t *testing.T) {
 func TestCSVKeepsOtherCurrencies(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.Stock("acme", 2, func(i int, d *documents.Document) {
+	r.Stock("acme", 2, func(i int, d *model.Document) {
 		if i == 0 {
-			d.Lines[0].Detail = &documents.LineDetail{NetAmountCurrency: "SEK"}
-			d.Detail.Invoice = &documents.Invoice{ForeignTotals: []documents.Amount{{Role: "payable", Amount: d.Lines[0].NetAmount, Currency: "SEK"}}}
+			d.Lines[0].Detail = &model.LineDetail{NetAmountCurrency: "SEK"}
+			d.Detail.Invoice = &model.Invoice{ForeignTotals: []model.Amount{{Role: "payable", Amount: d.Lines[0].NetAmount, Currency: "SEK"}}}
 		}
 	})
 	if got := r.ExportedColumn("&rows=lines", "net_amount_currency"); got != "SEK|EUR" {
@@ -53,7 +53,7 @@ func TestCSVKeepsOtherCurrencies(t *testing.T) {
 func TestDocumentListShowsTypeCode(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.Stock("acme", 1, func(_ int, d *documents.Document) { d.TypeCode = "381" })
+	r.Stock("acme", 1, func(_ int, d *model.Document) { d.TypeCode = "381" })
 	var page struct{ Items []api.DocumentItem }
 	if r.Get(accounts.Viewer, "/documents", &page); len(page.Items) != 1 || page.Items[0].TypeCode != "381" {
 		t.Errorf("%+v", page)

@@ -22,6 +22,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -201,8 +202,8 @@ func (p pipes) Addr() net.Addr { return &net.TCPAddr{} }
 func TestAnExportIsNotHeldUp(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.Stock("acme", 300, func(_ int, d *documents.Document) {
-		d.Detail.Texts = []documents.Text{{Text: strings.Repeat("x", 500)}}
+	r.Stock("acme", 300, func(_ int, d *model.Document) {
+		d.Detail.Texts = []model.Text{{Text: strings.Repeat("x", 500)}}
 	})
 	r.Handler = (&Server{Services: r.Services, pace: 20 * time.Millisecond}).Router(nil)
 	for name, leave := range map[string]func(net.Conn) error{
@@ -246,19 +247,19 @@ func TestAnExportIsNotHeldUp(t *testing.T) {
 func TestExportAsCSV(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	price, total := documents.Number{}, documents.Number{}
-	for text, into := range map[string]*documents.Number{"-0.50": &price, "12345678901234567890123456789.012300": &total} {
+	price, total := model.Number{}, model.Number{}
+	for text, into := range map[string]*model.Number{"-0.50": &price, "12345678901234567890123456789.012300": &total} {
 		if err := into.UnmarshalJSON([]byte(text)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	r.Stock("acme", 3, func(i int, d *documents.Document) {
+	r.Stock("acme", 3, func(i int, d *model.Document) {
 		switch i {
 		case 0:
 			d.Number, d.Supplier.Name, d.Buyer.Name = "=1+1", "a \"b\", c\nd", "'quoted"
 			d.Totals.Payable = total
-			d.Lines = []documents.Line{{No: "1", Description: "+HYPERLINK()", Price: price, Package: 2}, {No: "2", Description: "-", Unit: "＝1"}}
-			d.Packages = []documents.Package{{SSCC: "395200030000000040"}, {Parent: 1}}
+			d.Lines = []model.Line{{No: "1", Description: "+HYPERLINK()", Price: price, Package: 2}, {No: "2", Description: "-", Unit: "＝1"}}
+			d.Packages = []model.Package{{SSCC: "395200030000000040"}, {Parent: 1}}
 			d.LineCount, d.PackageCount = 2, 2
 		case 1:
 			d.Lines, d.LineCount = nil, 0
@@ -320,7 +321,7 @@ func TestExportAsCSV(t *testing.T) {
 		}
 	})
 	t.Run("packages that stand in one another end", func(t *testing.T) {
-		d := &documents.Stored{Document: documents.Document{Lines: []documents.Line{{Package: 1}}, Packages: []documents.Package{{Parent: 2}, {Parent: 1}}}}
+		d := &documents.Stored{Document: model.Document{Lines: []model.Line{{Package: 1}}, Packages: []model.Package{{Parent: 2}, {Parent: 1}}}}
 		if got := (csvRow{Stored: d, line: &d.Lines[0]}).sscc(); got != "" {
 			t.Error(got)
 		}
@@ -369,8 +370,8 @@ func FuzzGuardedCells(f *testing.F) {
 func TestExportAsUBL(t *testing.T) {
 	t.Parallel()
 	r := filled(t)
-	r.Stock("acme", 1, func(_ int, d *documents.Document) { d.Number, d.Currency = "no/currency", "" })
-	r.Stock("acme", 1, func(_ int, d *documents.Document) { d.Class = documents.ClassDespatch })
+	r.Stock("acme", 1, func(_ int, d *model.Document) { d.Number, d.Currency = "no/currency", "" })
+	r.Stock("acme", 1, func(_ int, d *model.Document) { d.Class = model.ClassDespatch })
 	resp, body, broke := r.Exported("format=ubl")
 	if broke != nil || resp.Header.Get("Content-Type") != "application/zip" {
 		t.Fatalf("%v %v", broke, resp.Header)
@@ -408,7 +409,7 @@ func TestExportAsUBL(t *testing.T) {
 func TestUBLGoesOnBehindAFullZip(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	fit := func(i int, d *documents.Document) {
+	fit := func(i int, d *model.Document) {
 		if i == 1 {
 			d.Currency = "" // of which no UBL can be made
 		}
@@ -435,7 +436,7 @@ func TestUBLGoesOnBehindAFullZip(t *testing.T) {
 			return watched{u, &looked}
 		}}
 		flow := &outflow{w: &bodyOf{w, &b}, pace: DefaultPace, begin: func() {}}
-		if err := e.run(format, documents.Filter{Class: documents.ClassInvoice, After: after}, partners, flow); err != nil {
+		if err := e.run(format, documents.Filter{Class: model.ClassInvoice, After: after}, partners, flow); err != nil {
 			t.Fatal(err)
 		}
 		return e, unpacked(t, b.String()), looked
@@ -530,7 +531,7 @@ func TestFileNamesOfUBL(t *testing.T) {
 		"RE-1": "acme/RE-1." + id.String() + ".xml", "../../etc/passwd": "acme/______etc_passwd." + id.String() + ".xml", "Ä\x01": "acme/__." + id.String() + ".xml",
 		strings.Repeat("9", 60): "acme/" + strings.Repeat("9", 40) + "." + id.String() + ".xml", "": "acme/." + id.String() + ".xml",
 	} {
-		if got := ublName(&documents.Stored{Partner: "acme", Document: documents.Document{ID: id, Number: number}}, false); got != want {
+		if got := ublName(&documents.Stored{Partner: "acme", Document: model.Document{ID: id, Number: number}}, false); got != want {
 			t.Errorf("%q: %s, want %s", number, got, want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/convention"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/payables/invoices"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -16,7 +17,7 @@ import (
 func VoidReason(d *documents.Stored, status string) string {
 	function := msgtype.FunctionOf(d.Function)
 	switch {
-	case d.Document.Revision() == documents.RevisionCancel:
+	case d.Document.Revision() == model.RevisionCancel:
 		return "it is a cancellation"
 	case d.CancelledBy != nil:
 		return "it has been cancelled"

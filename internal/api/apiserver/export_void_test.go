@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/webtest"
@@ -70,7 +71,7 @@ func TestUBLExportOmitsOrMarksInvoicesByTheirFunction(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	functions := []string{"9", "55", "46", "53", "23", "50", "x12:24"}
-	r.Stock("acme", len(functions), func(i int, d *documents.Document) { d.Function = functions[i] })
+	r.Stock("acme", len(functions), func(i int, d *model.Document) { d.Function = functions[i] })
 	current := []string{"acme/S-0", "acme/S-1 REVIEW"}
 	wantUBL(r, "", current...)
 	wantUBL(r, "&live=true", current...)

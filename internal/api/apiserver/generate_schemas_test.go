@@ -18,8 +18,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apischema"
 	"github.com/edigw/edigw/internal/api/schemagen"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -28,11 +28,11 @@ const notesFile = "testdata/schema_notes.txt"
 
 var (
 	knownSchemas = map[reflect.Type]schemagen.Object{
-		reflect.TypeFor[time.Time]():        obj("type", "string", "format", "date-time"),
-		reflect.TypeFor[uuid.UUID]():        obj("type", "string", "format", "uuid"),
-		reflect.TypeFor[json.RawMessage]():  obj(),
-		reflect.TypeFor[partners.Days]():    obj("type", "string"),
-		reflect.TypeFor[documents.Number](): obj("type", "string", "pattern", `^-?[0-9]+(\.[0-9]+)?$`),
+		reflect.TypeFor[time.Time]():       obj("type", "string", "format", "date-time"),
+		reflect.TypeFor[uuid.UUID]():       obj("type", "string", "format", "uuid"),
+		reflect.TypeFor[json.RawMessage](): obj(),
+		reflect.TypeFor[partners.Days]():   obj("type", "string"),
+		reflect.TypeFor[model.Number]():    obj("type", "string", "pattern", `^-?[0-9]+(\.[0-9]+)?$`),
 	}
 	// namedEnums are the lists that an enum tag can refer to.
 	namedEnums = map[string]any{

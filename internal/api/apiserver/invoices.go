@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/invoices"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -150,7 +151,7 @@ func (c *call) invoiceSearch() (*invoices.Search, error) {
 	if err != nil {
 		return nil, err
 	}
-	named, found, next, err := c.searchDocuments(partners, documents.Filter{Class: documents.ClassInvoice}, uuid.Nil, api.MaxLimit)
+	named, found, next, err := c.searchDocuments(partners, documents.Filter{Class: model.ClassInvoice}, uuid.Nil, api.MaxLimit)
 	if err != nil {
 		return nil, err
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/held"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // describeHeld completes the summaries of deliveries whose only document was held, and so was not stored. Once their
@@ -48,7 +48,7 @@ func (c *call) describeHeld(lines []api.JournalEntry) error {
 }
 
 // onlyDocumentOf returns nil if the payload has several messages, or none that can be read.
-func onlyDocumentOf(p *held.Found) *documents.Document {
+func onlyDocumentOf(p *held.Found) *model.Document {
 	if p == nil || !p.Readable || len(p.Loaded()) != 1 {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -41,7 +42,7 @@ func (c *call) compareStored(original uuid.UUID, d *documents.Stored) (*api.Docu
 		}
 		return nil, err
 	}
-	var sides [2]*documents.Document
+	var sides [2]*model.Document
 	for i, stored := range []*documents.Stored{earlier, d} {
 		if sides[i], err = c.comparableDocument(stored); err != nil || sides[i] == nil {
 			return nil, err
@@ -51,7 +52,7 @@ func (c *call) compareStored(original uuid.UUID, d *documents.Stored) (*api.Docu
 }
 
 // sameSupplier reports whether two invoices of one partner, which may be a hub, are from the same supplier.
-func sameSupplier(a, b documents.Name) bool {
+func sameSupplier(a, b model.Name) bool {
 	if a.ID != "" && b.ID != "" {
 		return a.ID == b.ID
 	}

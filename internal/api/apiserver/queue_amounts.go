@@ -5,6 +5,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -62,7 +63,7 @@ func (r *subjectReader) addToProblem(p *api.QueueProblem, members []queue.Item) 
 		}
 		if s.Amount.Valid() {
 			members[i].Amount, members[i].Currency = s.Amount, s.Currency
-			p.Amounts = documents.AddMoney(p.Amounts, documents.Money{Currency: s.Currency, Amount: s.Amount})
+			p.Amounts = documents.AddMoney(p.Amounts, model.Money{Currency: s.Currency, Amount: s.Amount})
 		} else {
 			p.Partial = true
 		}

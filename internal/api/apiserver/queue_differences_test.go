@@ -12,8 +12,8 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -117,8 +117,8 @@ func (c floodClass) interchange(reference, n int, edits ...string) string {
 }
 
 // comparedLabels returns the labels of the facts that the comparison finds in a document.
-func comparedLabels(d *documents.Document) (labels []string) {
-	for _, f := range slices.Concat(summaryFacts(d), detailFacts(d), []fact{lineFact(d, 0), packageFact(d, &documents.Document{})}) {
+func comparedLabels(d *model.Document) (labels []string) {
+	for _, f := range slices.Concat(summaryFacts(d), detailFacts(d), []fact{lineFact(d, 0), packageFact(d, &model.Document{})}) {
 		if strings.Join(slices.Concat(f.main, f.details), "") != "" {
 			labels = append(labels, f.label)
 		}
@@ -128,7 +128,7 @@ func comparedLabels(d *documents.Document) (labels []string) {
 
 func TestEqualChangesOfAnyComparedFieldAreOneRow(t *testing.T) {
 	t.Parallel()
-	for _, f := range summaryFacts(&documents.Document{}) {
+	for _, f := range summaryFacts(&model.Document{}) {
 		if _, covered := floodClasses[0].changes[f.label]; !covered {
 			t.Errorf("the comparison has the field %q, which no case changes", f.label)
 		}

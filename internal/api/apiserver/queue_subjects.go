@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -76,7 +77,7 @@ func (c *call) addSubjects(items []queue.Item) error {
 			s.Amount, s.Currency = w.Amount, cmp.Or(w.Currency, s.Currency)
 		}
 		if !c.who.SeesAmounts() {
-			s.Amount, s.Currency = documents.Number{}, ""
+			s.Amount, s.Currency = model.Number{}, ""
 		} else if s.noIncrease {
 			w.RuleOutIncrease()
 		}
@@ -215,12 +216,12 @@ type documentBrief struct {
 	index                             int
 	class, number, supplier, currency string
 	dueDate                           string
-	amount                            documents.Number
+	amount                            model.Number
 	content                           [32]byte
 	unmapped                          bool // only its number is known
 }
 
-func briefOf(d *documents.Document) documentBrief {
+func briefOf(d *model.Document) documentBrief {
 	b := documentBrief{class: d.Class, number: d.Number, supplier: d.Supplier.Name, currency: d.Currency, amount: d.Owed(),
 		content: d.GuardContent(), dueDate: d.DueDate}
 	if msgtype.ClassOf(d.Class).FromBuyer() {
@@ -229,7 +230,7 @@ func briefOf(d *documents.Document) documentBrief {
 	return b
 }
 
-func (d documentBrief) asksAtMost(amount documents.Number, currency string) bool {
+func (d documentBrief) asksAtMost(amount model.Number, currency string) bool {
 	return d.amount.Valid() && amount.Valid() && d.currency == currency && d.amount.Decimal().LessThanOrEqual(amount.Decimal())
 }
 
@@ -250,13 +251,13 @@ func subjectOf(docs []documentBrief) subject {
 		return subject{}
 	}
 	s := subject{Subject: api.Subject{Supplier: docs[0].supplier, Number: docs[0].number, More: len(docs) - 1}}
-	var sums []documents.Money
+	var sums []model.Money
 	for _, d := range docs {
 		if d.dueDate != "" && (s.dueDate == "" || d.dueDate < s.dueDate) {
 			s.dueDate = d.dueDate
 		}
 		if d.amount.Valid() {
-			sums = documents.AddMoney(sums, documents.Money{Currency: d.currency, Amount: d.amount})
+			sums = documents.AddMoney(sums, model.Money{Currency: d.currency, Amount: d.amount})
 		}
 	}
 	// A sum of some of the documents would mislead.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/queue"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // WorstRowsHeader lets the console's overview read the counts and the five worst rows from a cache. The request's
@@ -86,7 +86,7 @@ func (c *call) findWorstRows() (out api.Queue, err error) {
 	}
 	if filter.WithoutAmounts {
 		for i := range items {
-			items[i].Amount, items[i].Currency = documents.Number{}, ""
+			items[i].Amount, items[i].Currency = model.Number{}, ""
 		}
 	}
 	filter.Sort(items)

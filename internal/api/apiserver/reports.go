@@ -13,9 +13,9 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/projection/reporting"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 var (
@@ -163,11 +163,11 @@ func preventedIn(currency string, r reporting.Row) api.PreventedCurrency {
 }
 
 // sumIn returns a sum as an amount. Without a currency there is none.
-func sumIn(currency string, sum decimal.Decimal) documents.Number {
+func sumIn(currency string, sum decimal.Decimal) model.Number {
 	if currency == "" {
-		return documents.Number{}
+		return model.Number{}
 	}
-	return documents.NumberOf(sum)
+	return model.NumberOf(sum)
 }
 
 func (c *call) listPreventedInvoices() error {
@@ -207,7 +207,7 @@ func preventedInvoices(entries []reporting.Entry, names map[string]string) []api
 	for i, e := range entries {
 		list[i] = api.PreventedInvoice{At: e.At.UTC(), Category: string(e.Category), Reason: string(e.Reason), Partner: e.Partner,
 			PartnerName: names[e.Partner], SupplierName: e.Supplier, Number: e.Number, CreditNote: e.Credit, Currency: e.Currency,
-			Amount: documents.NumberOf(e.Amount), BankAccountChange: e.BankAccount, Document: e.Document, MessageID: e.MessageID, Alert: e.Alert}
+			Amount: model.NumberOf(e.Amount), BankAccountChange: e.BankAccount, Document: e.Document, MessageID: e.MessageID, Alert: e.Alert}
 	}
 	return list
 }

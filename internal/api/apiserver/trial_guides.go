@@ -15,6 +15,8 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/guideset"
 	"github.com/edigw/edigw/internal/format/guide"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
@@ -161,8 +163,8 @@ type trialStep func(guides *guideset.Set, ic *edi.Interchange, i int, b *edi.Bod
 
 func (t *guideTrial) receive(guides *guideset.Set, ic *edi.Interchange, i int, b *edi.Body) (r trialResult, err error) {
 	policy := &t.partner.Policy
-	d, found := guide.Map(guides, ic, i, b, documents.Reading{Roles: policy.Roles, Checks: policy.Checks}, documents.Map)
-	_, found = documents.Judge(policy.Checks, ic.Syntax, d, found)
+	d, found := guide.Map(guides, ic, i, b, mapping.Reading{Roles: policy.Roles, Checks: policy.Checks}, readers.Map)
+	_, found = mapping.Judge(policy.Checks, ic.Syntax, d, found)
 	if r.findings = slices.Concat(ic.MessageErrors[i], found); d == nil {
 		return r, nil
 	}
@@ -172,7 +174,7 @@ func (t *guideTrial) receive(guides *guideset.Set, ic *edi.Interchange, i int, b
 }
 
 func (t *guideTrial) send(guides *guideset.Set, ic *edi.Interchange, i int, b *edi.Body) (r trialResult, _ error) {
-	if d, _ := documents.Map(ic, i, b, nil); d != nil {
+	if d, _ := readers.Map(ic, i, b, nil); d != nil {
 		r.number = d.Number
 	}
 	if g := guide.For(guides, t.Message); g != nil {

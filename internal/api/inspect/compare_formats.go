@@ -7,17 +7,19 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // formatOf returns the format of a side, or "" if it has no readable message.
-func formatOf(s *compare.Interchange) documents.Format {
+func formatOf(s *compare.Interchange) model.Format {
 	if s.Fault != "" || len(s.Messages) == 0 {
 		return ""
 	}
 	t := s.Messages[0].Type
-	return documents.FormatOf(t.Type + " " + t.Version + "." + t.Release)
+	return model.FormatOf(t.Type + " " + t.Version + "." + t.Release)
 }
 
 // mapped is an invoice or despatch advice of an interchange.
@@ -37,7 +39,7 @@ func (r *factReader) documents(ic *edi.Interchange) (list []mapped, err error) {
 		return r.byOffset[ic.Offset], nil
 	}
 	r.byOffset = map[int64][]mapped{}
-	p, all, handlers := r.payload, formats.All(nil), documents.Handlers()
+	p, all, handlers := r.payload, formats.All(nil), readers.Handlers()
 	text, err := gateway.Unwrap(p, all, gateway.Reading{})
 	if err != nil {
 		return nil, err

@@ -18,7 +18,8 @@ import (
 	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 )
 
 // maxFindings limits the findings that are listed. Errors take priority, and the rest are only counted.
@@ -91,7 +92,7 @@ type inspector struct {
 	p          *edi.Payload
 	reading    gateway.Reading
 	reporter   reporter
-	handlers   map[string]documents.Handler
+	handlers   map[string]mapping.Handler
 	count      int
 	found      []Finding
 	excerpts   bool              // attach excerpts to findings
@@ -110,8 +111,8 @@ type inspector struct {
 }
 
 func newInspector(p *edi.Payload, o gateway.Reading, to reporter) *inspector {
-	in := &inspector{p: p, reading: o, reporter: to, handlers: map[string]documents.Handler{}}
-	for _, h := range documents.Handlers() {
+	in := &inspector{p: p, reading: o, reporter: to, handlers: map[string]mapping.Handler{}}
+	for _, h := range readers.Handlers() {
 		in.handlers[h.Type] = h
 	}
 	return in
@@ -225,11 +226,11 @@ func (in *inspector) message(ic *edi.Interchange, i int, b *edi.Body) error {
 	guided := in.reading.Guides.Has(messageType)
 	in.guided = in.guided || guided
 	if _, ok := in.handlers[messageType]; (ok || guided) && edi.Worst(errs) < edi.SeverityError {
-		doc, mapped := guide.Map(in.reading.Guides, ic, i, b, documents.Reading{Roles: in.roles, Checks: in.policy}, documents.Map)
+		doc, mapped := guide.Map(in.reading.Guides, ic, i, b, mapping.Reading{Roles: in.roles, Checks: in.policy}, readers.Map)
 		if doc != nil {
 			validation = doc.Detail.Validation
 		}
-		_, mapped = documents.Judge(in.policy, ic.Syntax, doc, mapped)
+		_, mapped = mapping.Judge(in.policy, ic.Syntax, doc, mapped)
 		if err := in.addFindings(ic, mapped...); err != nil {
 			return err
 		}

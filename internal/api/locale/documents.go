@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Amount formats an amount with at least two decimal places, as in 1 670.70 EUR. It returns "" if there is no amount.
-func Amount(amount documents.Number, currency string) string {
+func Amount(amount model.Number, currency string) string {
 	if !amount.Valid() {
 		return ""
 	}
@@ -22,8 +22,8 @@ func Amount(amount documents.Number, currency string) string {
 }
 
 // Quantity formats a quantity with the name or symbol of its unit, as in "40 pieces". A rare unit keeps its code.
-func Quantity(n documents.Number, unit string) string {
-	key, form, number := "unit."+ubl.UnitCode(documents.FormatEDIFACT, unit), ".other", ""
+func Quantity(n model.Number, unit string) string {
+	key, form, number := "unit."+ubl.UnitCode(model.FormatEDIFACT, unit), ".other", ""
 	if n.Valid() {
 		number = Number(n)
 	}
@@ -42,7 +42,7 @@ func Role(kind, role, qualifier string) string {
 }
 
 // Adjustment names an allowance or charge by the sender's text or by its code.
-func Adjustment(a *documents.AllowanceCharge) string {
+func Adjustment(a *model.AllowanceCharge) string {
 	kind := "allowance"
 	if a.Charge {
 		kind = "charge"

@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Latest returns the time of the latest occurrence among items.
@@ -42,14 +42,14 @@ func Until(items []Item, until time.Time) (seen []Item) {
 
 // dismissal is the detail of a dismissal's audit entry.
 type dismissal struct {
-	Cause    string           `json:"cause"`
-	Page     string           `json:"console_path"`
-	Note     string           `json:"note"`
-	Problem  string           `json:"problem_id"`
-	Count    int              `json:"count"`
-	Amount   documents.Number `json:"amount,omitzero"`
-	Currency string           `json:"currency,omitempty"`
-	Until    time.Time        `json:"until,omitzero"` // the last occurrence, if it may cover only some of the item's
+	Cause    string       `json:"cause"`
+	Page     string       `json:"console_path"`
+	Note     string       `json:"note"`
+	Problem  string       `json:"problem_id"`
+	Count    int          `json:"count"`
+	Amount   model.Number `json:"amount,omitzero"`
+	Currency string       `json:"currency,omitempty"`
+	Until    time.Time    `json:"until,omitzero"` // the last occurrence, if it may cover only some of the item's
 }
 
 // coveredUntil returns the time of the last occurrence that a dismissal covers.

@@ -11,9 +11,9 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/difference"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
 	"github.com/edigw/edigw/internal/store/approval"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // AlertsWithRisk returns the latest undecided alerts of a filter that can have a risk. Only the amounts in the payloads
@@ -51,7 +51,7 @@ func ItemOf(a *dedup.Alert) Item {
 		item.Number, item.More = a.Documents[0], len(a.Documents)-1
 		item.Summary = strings.TrimPrefix(item.Summary, a.HeldClass()+" "+item.Number+" changed: ") // the row shows the number
 	}
-	if strings.HasPrefix(item.Summary, documents.ClassInvoice+" ") {
+	if strings.HasPrefix(item.Summary, model.ClassInvoice+" ") {
 		if d := difference.Decode(a.Difference()); d.Credits > 0 && d.Credits == d.Documents {
 			item.Summary = api.HeadlineOfCredit(item.Summary)
 		}

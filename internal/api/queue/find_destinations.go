@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
@@ -195,7 +196,7 @@ func (q *Queue) ParkedAmounts(ctx context.Context, p *api.QueueProblem, item Ite
 	p.Partial = p.Partial || len(refs) == MaxMembers || len(list) < len(refs)
 	for i := range list {
 		if d := status.DocumentOf(&list[i]); d.Amount.Valid() {
-			p.Amounts = documents.AddMoney(p.Amounts, documents.Money{Currency: d.Currency, Amount: d.Amount})
+			p.Amounts = documents.AddMoney(p.Amounts, model.Money{Currency: d.Currency, Amount: d.Amount})
 		} else {
 			p.Partial = true
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
@@ -135,7 +136,7 @@ func (s *Search) auditEntries(ctx context.Context, err *error, action string, si
 func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data *problemevent.Data) (err error) {
 	if data.Dismissed = n.Dismissed; n.Dismissed {
 		counted := map[string]bool{}
-		var sums []documents.Money
+		var sums []model.Money
 		for e := range s.auditEntries(ctx, &err, api.DismissalAction, since) {
 			var d dismissal
 			// A later dismissal of an item includes the earlier ones, unless each covers only some occurrences.
@@ -145,7 +146,7 @@ func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data
 			counted[e.Subject] = true
 			data.DismissedCount += d.Count
 			if d.Amount.Valid() {
-				sums = documents.AddMoney(sums, documents.Money{Currency: d.Currency, Amount: d.Amount})
+				sums = documents.AddMoney(sums, model.Money{Currency: d.Currency, Amount: d.Amount})
 			}
 		}
 		for _, sum := range sums {

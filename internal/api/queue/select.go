@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/problemevent"
 )
 
@@ -89,7 +89,7 @@ func (l *shortlist) offer(item Item) {
 		return
 	}
 	if f.WithoutAmounts {
-		item.Amount = documents.Number{}
+		item.Amount = model.Number{}
 	}
 	g := shortlistGroup{name: item.Kind + " " + item.Cause, limit: maxOfCause}
 	if item.Alert != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Forwarders returns the subscriptions that receive the rejection notices of the drift's partner.
@@ -59,7 +59,7 @@ func Describe(r *gateway.Ruling, forwarders Forwarders) (sentences []string) {
 }
 
 // Difference formats a change in the sum owed, with its sign.
-func Difference(m documents.Money) string {
+func Difference(m model.Money) string {
 	text := locale.Amount(m.Amount, m.Currency)
 	if m.Amount.Sign() > 0 {
 		return "+" + text

@@ -12,7 +12,7 @@ import (
 )
 
 // Comments returns the comments of the types and struct fields in the given directories, by names such as
-// documents.Line and documents.Line.No.
+// model.Line and model.Line.No.
 func Comments(dirs ...string) (map[string]string, error) {
 	comments := map[string]string{}
 	for _, dir := range dirs {

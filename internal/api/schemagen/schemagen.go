@@ -66,7 +66,7 @@ type Field struct {
 	Required bool                  // the field is tagged neither omitempty nor omitzero
 }
 
-// Place names the field with its package and type, as in documents.Line.No.
+// Place names the field with its package and type, as in model.Line.No.
 func (f *Field) Place() string { return f.Owner.String() + "." + f.Name }
 
 // Fields returns the fields of a struct that appear in JSON. As in package json, the fields of an embedded struct are

@@ -7,8 +7,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/health"
 )
 
@@ -20,7 +20,7 @@ func HandoverOf(h *erp.Handover) api.ERPHandover {
 		ERPNumber: h.Entry.Number, ERPStatus: h.Entry.Status, ERPTotal: h.Entry.Total,
 		ERPBlocked: h.BlockedInERP(), Confirmation: string(h.Confirmation()), Advice: h.Ref.Advice}
 	if h.Ref.Credit && out.Amount.Valid() {
-		out.Amount = documents.NumberOf(out.Amount.Decimal().Neg())
+		out.Amount = model.NumberOf(out.Amount.Decimal().Neg())
 	}
 	for _, a := range h.Actions() {
 		out.Actions = append(out.Actions, string(a))
@@ -65,7 +65,7 @@ func (r Reader) addDestinations(ctx context.Context, docs []*api.DocumentItem) e
 	}
 	served, errServed := r.ERP.Served(ctx)
 	for _, d := range docs {
-		if d.ERP.State == "no_destination" && d.Class == documents.ClassInvoice && served[d.Partner] {
+		if d.ERP.State == "no_destination" && d.Class == model.ClassInvoice && served[d.Partner] {
 			d.ERP.State = "not_sent"
 		}
 	}

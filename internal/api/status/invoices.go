@@ -8,10 +8,10 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/invoices"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Invoices returns the store of invoice statuses.
@@ -73,7 +73,7 @@ func (r Reader) InvoiceOf(i *invoices.Invoice) api.Invoice {
 func (r Reader) AddInvoiceStatus(ctx context.Context, docs []*api.DocumentItem) error {
 	var ids []uuid.UUID
 	for _, d := range docs {
-		if d.Class == documents.ClassInvoice {
+		if d.Class == model.ClassInvoice {
 			ids = append(ids, d.ID)
 		}
 	}

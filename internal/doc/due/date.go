@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Types of payment term (UNTDID 4279).
@@ -29,13 +29,13 @@ const (
 const maxTerms = 3 * maxInstalments
 
 // isCoded reports whether a term says when to pay, other than in words.
-func (c *calculation) isCoded(t *documents.PaymentTerm) bool {
+func (c *calculation) isCoded(t *model.PaymentTerm) bool {
 	return t.Count != "" || t.Day != "" || len(t.Dates) > 0 || t.Type == termInstalment || c.isInstant(t) ||
 		t.Relation != "" && t.Relation != "3" || c.kindOf(t) != plainTerm
 }
 
-func (c *calculation) isInstant(t *documents.PaymentTerm) bool {
-	return t.Type == termInstant || c.format == documents.FormatX12 && (t.Code == "10" || t.Code == "23")
+func (c *calculation) isInstant(t *model.PaymentTerm) bool {
+	return t.Type == termInstant || c.format == model.FormatX12 && (t.Code == "10" || t.Code == "23")
 }
 
 // termKind says how a type of term moves the due date.
@@ -50,9 +50,9 @@ const (
 )
 
 // kindOf classifies a term. UNTDID 4279 and X12 element 336 agree on these codes, except for a leading zero.
-func (c *calculation) kindOf(t *documents.PaymentTerm) termKind {
+func (c *calculation) kindOf(t *model.PaymentTerm) termKind {
 	code := t.Type
-	if c.format == documents.FormatX12 {
+	if c.format == model.FormatX12 {
 		code = strings.TrimPrefix(t.Code, "0")
 		if code == "4" || code == "14" || code == "22" || code == "23" {
 			return plainTerm
@@ -74,7 +74,7 @@ func (c *calculation) kindOf(t *documents.PaymentTerm) termKind {
 var periodNames = map[string]string{"D": "days", "CD": "days", "W": "weeks", "M": "months", "Y": "years"}
 
 // dueByTerm returns the day on which a term falls due, or "" if that is not certain.
-func (c *calculation) dueByTerm(t *documents.PaymentTerm) (day, how string) {
+func (c *calculation) dueByTerm(t *model.PaymentTerm) (day, how string) {
 	if stated := dayOf(t.Dates, "due"); stated != "" {
 		return stated, "as in the payment terms"
 	}
@@ -115,7 +115,7 @@ func (c *calculation) dueByTerm(t *documents.PaymentTerm) (day, how string) {
 	case relation != "":
 	case kind == monthEndTerm:
 		// In UNTDID 4279 the payment is due at the end of a month, so 30 days are a month. Senders differ on other periods.
-		if c.format != documents.FormatX12 && period != "M" {
+		if c.format != model.FormatX12 && period != "M" {
 			if periodNames[period] != "days" || count%30 != 0 {
 				return "", ""
 			}
@@ -160,7 +160,7 @@ func monthEnd(day string, months int) string {
 const invoiceReceived = "9" // UNTDID 2475
 
 // startOf returns the day from which a term is counted, or "", and its name.
-func (c *calculation) startOf(t *documents.PaymentTerm) (start, event string) {
+func (c *calculation) startOf(t *model.PaymentTerm) (start, event string) {
 	value := c.valueDate()
 	switch t.Event { // UNTDID 2475
 	case "", "5", "6", "7":
@@ -175,7 +175,7 @@ func (c *calculation) startOf(t *documents.PaymentTerm) (start, event string) {
 	case "66":
 		start, event = cmp.Or(dayOf(t.Dates, "value"), value), "the value date"
 	case invoiceReceived, "11", "12": // in X12, the last two are codes of ITD02 that have no equivalent
-		if !c.received.IsZero() && (t.Event == invoiceReceived || c.format != documents.FormatX12) {
+		if !c.received.IsZero() && (t.Event == invoiceReceived || c.format != model.FormatX12) {
 			start, event = c.received.UTC().Format(time.DateOnly), "receipt"
 		}
 	case "21", "29":
@@ -189,7 +189,7 @@ func (c *calculation) startOf(t *documents.PaymentTerm) (start, event string) {
 	return start, event
 }
 
-func dayOf(dates []documents.Date, role string) string {
+func dayOf(dates []model.Date, role string) string {
 	for _, d := range dates {
 		if d.Role == role && d.Day() != "" {
 			return d.Day()

@@ -10,13 +10,12 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Discount is a cash discount. The zero value means that there is none.
 type Discount struct {
-	Percent documents.Number `json:"percent,omitzero"` // of the amount due
-	Until   string           `json:"until,omitempty"`  // its last day; empty if the invoice does not state it clearly
+	Percent model.Number `json:"percent,omitzero"` // of the amount due
+	Until   string       `json:"until,omitempty"`  // its last day; empty if the invoice does not state it clearly
 }
 
 // Offered reports whether there is a discount.
@@ -37,7 +36,7 @@ func DiscountOf(in Input) Discount {
 		return Discount{}
 	}
 	var list []Discount
-	add := func(terms []documents.PaymentTerm) {
+	add := func(terms []model.PaymentTerm) {
 		for _, t := range terms[:min(len(terms), maxTerms)] {
 			if isNet(&t) || t.Type == termPenalty {
 				continue
@@ -62,7 +61,7 @@ func DiscountOf(in Input) Discount {
 	return slices.MaxFunc(list, func(a, b Discount) int { return a.Percent.Decimal().Cmp(b.Percent.Decimal()) })
 }
 
-func (c *calculation) codedDiscount(t documents.PaymentTerm) Discount {
+func (c *calculation) codedDiscount(t model.PaymentTerm) Discount {
 	percent := t.Percent.Decimal()
 	amount, basis := model.AmountWithRole(t.Amounts, "discount"), model.AmountWithRole(t.Amounts, "discount_basis")
 	switch {
@@ -71,7 +70,7 @@ func (c *calculation) codedDiscount(t documents.PaymentTerm) Discount {
 	case !percent.IsPositive() && amount.Valid():
 		percent = c.percentage(amount.Decimal())
 	}
-	return Discount{Percent: documents.NumberOf(percent), Until: cmp.Or(c.periodEnd(t), dayOf(t.Dates, "due"))}
+	return Discount{Percent: model.NumberOf(percent), Until: cmp.Or(c.periodEnd(t), dayOf(t.Dates, "due"))}
 }
 
 // percentage returns the shortest percentage of the amount due that gives an amount, to the cent.
@@ -141,10 +140,10 @@ func (c *calculation) discountsIn(text string) (list []Discount) {
 		percent, err := decimal.NewFromString(strings.Replace(rate, ",", ".", 1))
 		mayBeInstalment := percent.IntPart() >= 10 && !discountWord.MatchString(phrase)
 		if err == nil && percent.IsPositive() && !mayBeInstalment {
-			list = append(list, Discount{documents.NumberOf(percent), until})
+			list = append(list, Discount{model.NumberOf(percent), until})
 		}
 	}
-	start, _ := c.startOf(&documents.PaymentTerm{})
+	start, _ := c.startOf(&model.PaymentTerm{})
 	if goodsText.MatchString(text) || monthText.MatchString(text) {
 		start = ""
 	}

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Input is everything that the calculation depends on.
 type Input struct {
-	Document    *documents.Document // with its detail
-	Lines       []documents.Line    // as received; they may have terms of their own
-	Format      documents.Format
+	Document    *model.Document // with its detail
+	Lines       []model.Line    // as received; they may have terms of their own
+	Format      model.Format
 	Received    time.Time // for terms that start on receipt
 	DefaultDays *int      // applies only if the invoice states no term, so it never replaces one that cannot be read
 }
@@ -27,10 +27,10 @@ type Result struct {
 	Instalments []Instalment // by date; none, or at least two that add up to the amount due
 
 	Unread      bool // the invoice states terms that give no certain date
-	UnreadTerms []documents.PaymentTerm
+	UnreadTerms []model.PaymentTerm
 
 	// Remaining lists the header's terms without the partial payments, if these are all due on Date. Otherwise it is nil.
-	Remaining []documents.PaymentTerm
+	Remaining []model.PaymentTerm
 }
 
 // First returns the day on which the first payment is due, or "" if it is unknown.
@@ -42,11 +42,11 @@ func (r Result) First() string {
 }
 
 type calculation struct {
-	d        *documents.Document
-	terms    []documents.PaymentTerm // of the header
-	lines    []documents.Line
-	payable  documents.Number
-	format   documents.Format
+	d        *model.Document
+	terms    []model.PaymentTerm // of the header
+	lines    []model.Line
+	payable  model.Number
+	format   model.Format
 	received time.Time
 }
 
@@ -88,7 +88,7 @@ func Of(in Input) Result {
 func (c *calculation) isOwed() bool { return !c.d.IsCredit() && c.payable.Sign() > 0 }
 
 // byTerms returns the zero value unless the terms determine the due date or the instalments.
-func (c *calculation) byTerms(terms []documents.PaymentTerm) Result {
+func (c *calculation) byTerms(terms []model.PaymentTerm) Result {
 	if slices.ContainsFunc(terms, c.isPartial) {
 		return c.byPartialTerms(terms)
 	}
@@ -101,8 +101,8 @@ func (c *calculation) byTerms(terms []documents.PaymentTerm) Result {
 	return Result{Date: day, How: how}
 }
 
-func (c *calculation) byPartialTerms(terms []documents.PaymentTerm) Result {
-	byPercent := func(t documents.PaymentTerm) bool { return t.Percent.Sign() > 0 && len(t.Amounts) == 0 }
+func (c *calculation) byPartialTerms(terms []model.PaymentTerm) Result {
+	byPercent := func(t model.PaymentTerm) bool { return t.Percent.Sign() > 0 && len(t.Amounts) == 0 }
 	if c.d.Totals.Prepaid.Sign() != 0 && len(terms) > 1 && slices.ContainsFunc(terms, byPercent) {
 		return Result{} // the prepayment may be one of the instalments
 	}
@@ -110,6 +110,6 @@ func (c *calculation) byPartialTerms(terms []documents.PaymentTerm) Result {
 	if len(list) != 1 {
 		return Result{Instalments: list}
 	}
-	remaining := slices.DeleteFunc(append([]documents.PaymentTerm{}, c.terms...), c.isPartial)
+	remaining := slices.DeleteFunc(append([]model.PaymentTerm{}, c.terms...), c.isPartial)
 	return Result{Date: list[0].DueDate, How: "on which all payments are due", Remaining: remaining}
 }

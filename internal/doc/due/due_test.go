@@ -6,25 +6,24 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Package complete tests the due dates of whole documents in every format.
 
-func number(text string) documents.Number { return documents.NumberOf(decimal.RequireFromString(text)) }
+func number(text string) model.Number { return model.NumberOf(decimal.RequireFromString(text)) }
 
-func invoice(words string, terms ...documents.PaymentTerm) Input {
-	d := &documents.Document{Class: documents.ClassInvoice, TypeCode: "380", IssueDate: "2026-12-15"}
+func invoice(words string, terms ...model.PaymentTerm) Input {
+	d := &model.Document{Class: model.ClassInvoice, TypeCode: "380", IssueDate: "2026-12-15"}
 	d.Totals.Payable = number("1190.00")
 	d.Detail.Invoice = &model.Invoice{Terms: terms}
 	if words != "" {
-		d.Detail.Texts = []documents.Text{{Role: "payment_terms", Text: words}}
+		d.Detail.Texts = []model.Text{{Role: "payment_terms", Text: words}}
 	}
-	return Input{Document: d, Format: documents.FormatEDIFACT, DefaultDays: new(30)}
+	return Input{Document: d, Format: model.FormatEDIFACT, DefaultDays: new(30)}
 }
 
 func TestOnlyAnInvoiceWithoutTermsGetsTheDefault(t *testing.T) {
-	if r := Of(invoice("", documents.PaymentTerm{Type: "1", Event: "5", Relation: "3", Period: "D", Count: "10"})); r.Date != "2026-12-25" || r.IsDefault {
+	if r := Of(invoice("", model.PaymentTerm{Type: "1", Event: "5", Relation: "3", Period: "D", Count: "10"})); r.Date != "2026-12-25" || r.IsDefault {
 		t.Errorf("ten days give %+v", r)
 	}
 	bare := invoice("")
@@ -44,20 +43,20 @@ func TestAMonthEndsOnItsLastDay(t *testing.T) {
 }
 
 func TestLargestDiscountIsFound(t *testing.T) {
-	coded := func(percent, days string, amounts ...documents.Amount) documents.PaymentTerm {
-		return documents.PaymentTerm{Type: termDiscount, Period: "D", Count: days, Percent: number(percent), Amounts: amounts}
+	coded := func(percent, days string, amounts ...model.Amount) model.PaymentTerm {
+		return model.PaymentTerm{Type: termDiscount, Period: "D", Count: days, Percent: number(percent), Amounts: amounts}
 	}
-	onNet := invoice("", coded("2", "7", documents.Amount{Role: "discount_basis", Amount: number("1000.00")})) // 20.00 of 1,190.00
+	onNet := invoice("", coded("2", "7", model.Amount{Role: "discount_basis", Amount: number("1000.00")})) // 20.00 of 1,190.00
 	onNet.Document.Totals.TaxExclusive = number("1000.00")
 	for name, c := range map[string]struct {
 		in   Input
 		want string
 	}{
 		"coded":                {invoice("", coded("2", "20"), coded("3", "7")), "3 2026-12-22"},
-		"amount":               {invoice("", coded("0", "7", documents.Amount{Role: "discount", Amount: number("23.80")})), "2 2026-12-22"},
-		"on a part":            {invoice("", coded("2", "7", documents.Amount{Role: "discount_basis", Amount: number("595")})), "1 2026-12-22"},
+		"amount":               {invoice("", coded("0", "7", model.Amount{Role: "discount", Amount: number("23.80")})), "2 2026-12-22"},
+		"on a part":            {invoice("", coded("2", "7", model.Amount{Role: "discount_basis", Amount: number("595")})), "1 2026-12-22"},
 		"of nothing":           {invoice("", coded("0", "30")), "0 "},
-		"penalty":              {invoice("1.5% per month after 30 days", documents.PaymentTerm{Type: termPenalty, Percent: number("2")}), "0 "},
+		"penalty":              {invoice("1.5% per month after 30 days", model.PaymentTerm{Type: termPenalty, Percent: number("2")}), "0 "},
 		"short form":           {invoice("2/7 Net 30"), "2 2026-12-22"},
 		"percent first":        {invoice("2% 10 days, net 60"), "2 2026-12-25"},
 		"days first":           {invoice("Zahlbar innerhalb 10 Tagen mit 2,5% Skonto, 30 Tage netto"), "2.5 2026-12-25"},

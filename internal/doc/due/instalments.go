@@ -6,13 +6,12 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Instalment is a part of the amount due with its own due date.
 type Instalment struct {
 	DueDate string // CCYY-MM-DD
-	Amount  documents.Number
+	Amount  model.Number
 }
 
 func (i Instalment) String() string { return i.DueDate + " " + i.Amount.String() }
@@ -21,7 +20,7 @@ func (i Instalment) String() string { return i.DueDate + " " + i.Amount.String()
 const maxInstalments = 120
 
 // shareOf returns the part of the amount due that a term covers. It is absent if the term does not say.
-func (c *calculation) shareOf(t *documents.PaymentTerm) documents.Number {
+func (c *calculation) shareOf(t *model.PaymentTerm) model.Number {
 	for _, a := range t.Amounts {
 		if !slices.Contains([]string{"deferred", "discount", "discount_basis"}, a.Role) && (a.Currency == "" || a.Currency == c.d.Currency) {
 			return a.Amount
@@ -30,24 +29,24 @@ func (c *calculation) shareOf(t *documents.PaymentTerm) documents.Number {
 	if t.Percent.Sign() > 0 && (t.Of == "" || t.Of == "7") { // UNTDID 5245: percentage of the invoice
 		return amounts.PercentOf(c.payable, t.Percent)
 	}
-	return documents.Number{}
+	return model.Number{}
 }
 
 // isPartial reports whether a term may cover less than the amount due.
-func (c *calculation) isPartial(t documents.PaymentTerm) bool {
+func (c *calculation) isPartial(t model.PaymentTerm) bool {
 	share := c.shareOf(&t)
-	return t.Type == termInstalment || c.format == documents.FormatX12 && t.Code == "04" ||
+	return t.Type == termInstalment || c.format == model.FormatX12 && t.Code == "04" ||
 		dayOf(t.Dates, "deferred") != "" || model.AmountWithRole(t.Amounts, "deferred").Valid() ||
 		share.Valid() && !share.Decimal().Abs().Equal(c.payable.Decimal().Abs())
 }
 
 // instalmentsOf returns the payments that the terms request, by date. It returns nil unless each has a date and they add
 // up to the amount due. One of several may omit its amount.
-func (c *calculation) instalmentsOf(terms []documents.PaymentTerm) (list []Instalment) {
-	byDay := map[string]documents.Number{}
+func (c *calculation) instalmentsOf(terms []model.PaymentTerm) (list []Instalment) {
+	byDay := map[string]model.Number{}
 	rest := c.payable
 	var open []string
-	add := func(day string, amount documents.Number) {
+	add := func(day string, amount model.Number) {
 		if !amount.Valid() {
 			open = append(open, day)
 		}
@@ -79,7 +78,7 @@ func (c *calculation) instalmentsOf(terms []documents.PaymentTerm) (list []Insta
 		return nil
 	case len(open) == 1 && len(days) > 1:
 		add(open[0], rest)
-	case len(open) == 0 && model.Near(rest, documents.Number{}, model.NewNumber(int64(len(terms)), 2)):
+	case len(open) == 0 && model.Near(rest, model.Number{}, model.NewNumber(int64(len(terms)), 2)):
 		add(days[len(days)-1], rest)
 	default:
 		return nil

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 var (
@@ -17,14 +16,14 @@ var (
 	paymentText = regexp.MustCompile(`(?i)net|pay|zahl|paiement`)
 )
 
-func isNet(t *documents.PaymentTerm) bool {
+func isNet(t *model.PaymentTerm) bool {
 	discount := t.Type == termDiscount || t.Type == termOffer && t.Of == "12" && t.Percent.Sign() > 0 // UNTDID 5245
 	return !discount && t.Type != termPenalty
 }
 
 // netTerms returns what the invoice says about when to pay without a discount: its coded terms and due dates, or else
 // its terms in words, and the terms of its lines. An empty term represents a statement that gives no date.
-func (c *calculation) netTerms() []documents.PaymentTerm {
+func (c *calculation) netTerms() []model.PaymentTerm {
 	list := c.codedTerms()
 	if list == nil {
 		list = c.uncodedTerms()
@@ -41,13 +40,13 @@ func (c *calculation) netTerms() []documents.PaymentTerm {
 		uncovered = uncovered || billed && len(list) == before
 	}
 	if !inHeader && list != nil && uncovered {
-		list = append(list, documents.PaymentTerm{})
+		list = append(list, model.PaymentTerm{})
 	}
 	return list
 }
 
 // codedTerms returns the net terms and due dates of the header.
-func (c *calculation) codedTerms() (list []documents.PaymentTerm) {
+func (c *calculation) codedTerms() (list []model.PaymentTerm) {
 	for _, t := range c.terms {
 		switch due := dayOf(t.Dates, "due"); {
 		case isValueDate(t):
@@ -55,7 +54,7 @@ func (c *calculation) codedTerms() (list []documents.PaymentTerm) {
 			list = append(list, t)
 		case t.Type == termDiscount && due != "":
 			if end := c.periodEnd(t); end != "" && end < due { // the group states both dates
-				list = append(list, documents.PaymentTerm{Dates: t.Dates})
+				list = append(list, model.PaymentTerm{Dates: t.Dates})
 			}
 		}
 	}
@@ -73,14 +72,14 @@ func (c *calculation) codedTerms() (list []documents.PaymentTerm) {
 	}
 	for _, d := range c.d.Detail.Dates {
 		if d.Role == "due" {
-			list = append(list, documents.PaymentTerm{Dates: []documents.Date{d}})
+			list = append(list, model.PaymentTerm{Dates: []model.Date{d}})
 		}
 	}
 	return list
 }
 
 // uncodedTerms returns the net terms of a header that codes no period.
-func (c *calculation) uncodedTerms() []documents.PaymentTerm {
+func (c *calculation) uncodedTerms() []model.PaymentTerm {
 	list := c.termsInWords()
 	if list == nil {
 		for _, note := range c.d.Detail.Texts {
@@ -94,15 +93,15 @@ func (c *calculation) uncodedTerms() []documents.PaymentTerm {
 		if isNet(&t) && !isValueDate(t) {
 			event = cmp.Or(event, t.Event)
 			// The codes of UNTDID 4277 have one digit. Others name a term that the partners have agreed.
-			private = private || c.format == documents.FormatEDIFACT && len(t.Code) > 1 && t.Code != "ZZZ"
+			private = private || c.format == model.FormatEDIFACT && len(t.Code) > 1 && t.Code != "ZZZ"
 		}
 	}
 	for i := range list {
 		list[i].Event = cmp.Or(list[i].Event, event)
 	}
 	if list == nil {
-		if start, _ := c.startOf(&documents.PaymentTerm{Event: event}); private || start != c.d.IssueDate {
-			return []documents.PaymentTerm{{}}
+		if start, _ := c.startOf(&model.PaymentTerm{Event: event}); private || start != c.d.IssueDate {
+			return []model.PaymentTerm{{}}
 		}
 	}
 	return list
@@ -110,7 +109,7 @@ func (c *calculation) uncodedTerms() []documents.PaymentTerm {
 
 // isValueDate reports whether t only states the day that replaces the invoice date in the other terms. GS1 Germany sends
 // it as PAT+3 with DTM+209.
-func isValueDate(t documents.PaymentTerm) bool {
+func isValueDate(t model.PaymentTerm) bool {
 	return t.Type == "3" && t.Count == "" && len(t.Dates) == 1 && dayOf(t.Dates, "value") != ""
 }
 
@@ -123,19 +122,19 @@ func (c *calculation) valueDate() string {
 }
 
 // periodEnd returns the last day of a discount or the last day without a penalty, or "" if it is unknown.
-func (c *calculation) periodEnd(t documents.PaymentTerm) string {
+func (c *calculation) periodEnd(t model.PaymentTerm) string {
 	if day := dayOf(t.Dates, "discount_until"); day != "" {
 		return day
 	}
 	t.Type, t.Text = "", ""
-	t.Dates = slices.DeleteFunc(slices.Clone(t.Dates), func(d documents.Date) bool { return d.Role == "due" })
+	t.Dates = slices.DeleteFunc(slices.Clone(t.Dates), func(d model.Date) bool { return d.Role == "due" })
 	day, _ := c.dueByTerm(&t)
 	return day
 }
 
 // allowsDefault reports whether the invoice can be due on day: not before a discount ends, nor after a penalty begins.
 func (c *calculation) allowsDefault(day string) bool {
-	return !slices.ContainsFunc(c.terms, func(t documents.PaymentTerm) bool {
+	return !slices.ContainsFunc(c.terms, func(t model.PaymentTerm) bool {
 		end := cmp.Or(dayOf(t.Dates, "due"), c.periodEnd(t))
 		if t.Type == termPenalty {
 			return end != "" && end < day
@@ -145,7 +144,7 @@ func (c *calculation) allowsDefault(day string) bool {
 }
 
 // wordsDisagree reports whether the text of a term gives another period than its codes, or another start.
-func (c *calculation) wordsDisagree(t *documents.PaymentTerm, start string) bool {
+func (c *calculation) wordsDisagree(t *model.PaymentTerm, start string) bool {
 	if t.Text == "" {
 		return false
 	}

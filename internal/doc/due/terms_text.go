@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Payment terms in words are read only if the whole text matches, because any other word may change the date.
@@ -43,24 +43,24 @@ var (
 
 // termInText returns the net term in a text such as "2% 10 days, net 60". stated is false if the text has at most a
 // discount. If the text cannot be read, the term yields no date.
-func termInText(text string) (t documents.PaymentTerm, stated bool) {
+func termInText(text string) (t model.PaymentTerm, stated bool) {
 	text = strings.TrimSuffix(strings.ToLower(strings.Join(strings.Fields(text), " ")), ".")
 	days := codedNetDays(text)
 	text = strings.Trim(discountText.ReplaceAllString(text, ""), " .")
 	if text == "" && days > 0 {
-		return documents.PaymentTerm{Period: "D", Count: strconv.Itoa(days)}, true
+		return model.PaymentTerm{Period: "D", Count: strconv.Itoa(days)}, true
 	}
 	text = supplyDateText.ReplaceAllString(text, "")
 	text = requestText.ReplaceAllString(text, "$1")
 	text = lastDiscountText.ReplaceAllString(text, "")
 	if m := netText.FindStringSubmatch(text); m != nil {
-		t = documents.PaymentTerm{Period: "D", Count: m[1] + m[2]}
+		t = model.PaymentTerm{Period: "D", Count: m[1] + m[2]}
 		if m[3] != "" {
 			t.Relation = endOfMonth
 		}
 	} else if m := datedText.FindStringSubmatch(text); m != nil {
 		if day, err := time.Parse("2.1.2006", m[1]); err == nil {
-			t.Dates = []documents.Date{{Role: "due", Value: day.Format(time.DateOnly)}}
+			t.Dates = []model.Date{{Role: "due", Value: day.Format(time.DateOnly)}}
 		}
 	} else if instantText.MatchString(text) {
 		t.Type = termInstant
@@ -86,7 +86,7 @@ func codedNetDays(text string) int {
 }
 
 // termsInWords returns the net terms that the invoice states in words.
-func (c *calculation) termsInWords() (list []documents.PaymentTerm) {
+func (c *calculation) termsInWords() (list []model.PaymentTerm) {
 	for _, text := range c.d.Detail.Texts {
 		if text.Role != "payment_terms" {
 			continue

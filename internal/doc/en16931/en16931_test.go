@@ -8,8 +8,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/en16931"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // parse returns the interchange and the only message of an XML payload.
@@ -74,8 +75,8 @@ func TestRulesAreFindings(t *testing.T) {
 			"BR-S-08 tax-basis /CrossIndustryInvoice/SupplyChainTradeTransaction/ApplicableHeaderTradeSettlement/ApplicableTradeTax/BasisAmount"},
 	} {
 		ic, body := parse(t, []byte(strings.Replace(string(readFile(t, "testdata/"+c.file+".xml")), c.old, c.new, 1)))
-		handlers := documents.Handlers()
-		h := handlers[slices.IndexFunc(handlers, func(h documents.Handler) bool { return h.Type == ic.Messages[0].Type.Type })]
+		handlers := readers.Handlers()
+		h := handlers[slices.IndexFunc(handlers, func(h mapping.Handler) bool { return h.Type == ic.Messages[0].Type.Type })]
 		d, findings := h.Map(ic, 0, body, nil)
 		var got []string
 		for _, f := range findings {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/iban"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // DomesticAccount is an account number that is unique only within its bank.
@@ -15,7 +15,7 @@ type DomesticAccount struct {
 }
 
 // DomesticAccounts returns the accounts that d asks to be paid to, and for which it states a bank instead of an IBAN.
-func DomesticAccounts(d *documents.Document) (list []DomesticAccount) {
+func DomesticAccounts(d *model.Document) (list []DomesticAccount) {
 	credited, _ := accountsOf(d)
 	for _, p := range d.Detail.Parties {
 		for _, a := range p.Accounts {
@@ -45,7 +45,7 @@ func (f *Facts) BankUses(o Owner, a DomesticAccount) []AccountUse {
 
 // WithNotedAccounts returns the facts of d, given its summary. If d states no account in a field, the IBANs in its notes
 // and payment terms count as its accounts, because a person would pay to them.
-func (f *Facts) WithNotedAccounts(d *documents.Document) *Facts {
+func (f *Facts) WithNotedAccounts(d *model.Document) *Facts {
 	credited, debited := accountsOf(d)
 	if len(credited) > 0 {
 		return f

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Claim is the description that a document gives of one party, for comparison with master data.
@@ -21,11 +21,11 @@ type Claim struct {
 var vendorReferences = []string{"IA", "VR"}
 
 // ClaimOf describes the party with the first of the roles that d states.
-func ClaimOf(d *documents.Document, roles ...string) Claim {
+func ClaimOf(d *model.Document, roles ...string) Claim {
 	s := partyOf(d, roles...)
 	c := Claim{VAT: s.vat, Identifiers: s.ids}
 	c.Accounts, _ = accountsOf(d)
-	addNumbers := func(references []documents.Reference) {
+	addNumbers := func(references []model.Reference) {
 		for _, r := range references {
 			if slices.Contains(vendorReferences, r.Qualifier) && r.Number != "" {
 				c.VendorNumbers = append(c.VendorNumbers, r.Number)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // This file relates a correction that has a number of its own to the other versions of its document.
@@ -60,7 +60,7 @@ func (p *pair) reversed() *pair {
 func (p *pair) mayCorrect() bool {
 	e, l := p.e, p.l
 	switch {
-	case !l.IsCorrection() || e.Revision == documents.RevisionCancel:
+	case !l.IsCorrection() || e.Revision == model.RevisionCancel:
 		return false
 	case !p.whole(), p.link != unlinked, l.MentionsNumber(e.Number):
 		return true
@@ -79,7 +79,7 @@ const maxMentions = 200
 
 // mentionsOf returns the normalised values anywhere in d that may be the number of its original. The short words of a free
 // text do not count, because they are more often quantities or dates.
-func mentionsOf(d *documents.Document) (found []string) {
+func mentionsOf(d *model.Document) (found []string) {
 	const minWord = 4
 	isOrder := msgtype.ClassOf(d.Class).FromBuyer()
 	seen := map[string]bool{d.Number: true}
@@ -96,7 +96,7 @@ func mentionsOf(d *documents.Document) (found []string) {
 			}
 		}
 	}
-	read := func(references []documents.Reference, texts []documents.Text) {
+	read := func(references []model.Reference, texts []model.Text) {
 		for _, r := range references {
 			if r.Role != "order" || isOrder {
 				add(r.Number)
@@ -125,7 +125,7 @@ func mentionsOf(d *documents.Document) (found []string) {
 }
 
 // citationOnLines returns the first number that a line of d names as a document of its own class, or "".
-func citationOnLines(d *documents.Document) string {
+func citationOnLines(d *model.Document) string {
 	roles := msgtype.ClassOf(d.Class).Cites
 	for i := range d.Lines {
 		if d.Lines[i].Detail == nil || len(roles) == 0 {

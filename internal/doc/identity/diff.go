@@ -6,7 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // field names a fact: its path in the JSON form of a document, its EN 16931 business term, and its display name.
@@ -47,8 +47,8 @@ var totalFields = [...]field{
 	{"totals.rounding", "BT-114", "rounding amount", compare.Amount},
 }
 
-func totalValues(t *documents.Totals) [len(totalFields)]documents.Number {
-	return [...]documents.Number{t.Payable, t.TaxInclusive, t.TaxExclusive, t.Tax, t.Lines, t.Allowances, t.Charges,
+func totalValues(t *model.Totals) [len(totalFields)]model.Number {
+	return [...]model.Number{t.Payable, t.TaxInclusive, t.TaxExclusive, t.Tax, t.Lines, t.Allowances, t.Charges,
 		t.Prepaid, t.Rounding}
 }
 
@@ -139,7 +139,7 @@ func MovesPayment(changes []compare.Change) bool {
 
 // diffTotals compares the totals that both documents state. Two invoices without an amount due or total in common
 // cannot be shown to agree, so the totals that only one of them states are then reported.
-func diffTotals(a, b *documents.Totals) (changes []compare.Change) {
+func diffTotals(a, b *model.Totals) (changes []compare.Change) {
 	x, y := totalValues(a), totalValues(b)
 	comparable := false
 	for i, f := range totalFields {
@@ -168,7 +168,7 @@ type Pair struct {
 }
 
 // Comparison compares documents in format before with their counterparts in format after.
-func Comparison(before, after documents.Format, pairs []Pair) *compare.Result {
+func Comparison(before, after model.Format, pairs []Pair) *compare.Result {
 	fields := compare.NewFields(string(before), string(after))
 	for _, p := range pairs {
 		m, f := compare.MessageResult{Kind: compare.Changed, Reference: p.Reference}, p.After

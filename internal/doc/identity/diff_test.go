@@ -10,23 +10,23 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
-func number(s string) documents.Number { return documents.NumberOf(decimal.RequireFromString(s)) }
+func number(s string) model.Number { return model.NumberOf(decimal.RequireFromString(s)) }
 
 func TestDiffNamesTheFieldsThatDiffer(t *testing.T) {
 	t.Parallel()
-	type doc = documents.Document
+	type doc = model.Document
 	invoice := func() *doc {
-		return &doc{Class: documents.ClassInvoice, Number: "1", Totals: documents.Totals{TaxInclusive: number("30")},
-			Detail: documents.Detail{Parties: []documents.Party{
-				{Role: "supplier", Accounts: []documents.Account{{Account: "A1"}}}, {Role: "buyer", Accounts: []documents.Account{{Account: "B1"}}}}},
-			Lines: []documents.Line{{Description: "Salt", NetAmount: number("10")}, {Description: "Pepper", NetAmount: number("20")}}}
+		return &doc{Class: model.ClassInvoice, Number: "1", Totals: model.Totals{TaxInclusive: number("30")},
+			Detail: model.Detail{Parties: []model.Party{
+				{Role: "supplier", Accounts: []model.Account{{Account: "A1"}}}, {Role: "buyer", Accounts: []model.Account{{Account: "B1"}}}}},
+			Lines: []model.Line{{Description: "Salt", NetAmount: number("10")}, {Description: "Pepper", NetAmount: number("20")}}}
 	}
 	despatch := func() *doc {
-		return &doc{Class: documents.ClassDespatch, Number: "1", Packages: []documents.Package{{SSCC: "1"}, {SSCC: "2"}},
-			Lines: []documents.Line{{GTIN: "11", Quantity: number("5"), Unit: "PCE"}, {GTIN: "22", Quantity: number("7"), Unit: "PCE"}}}
+		return &doc{Class: model.ClassDespatch, Number: "1", Packages: []model.Package{{SSCC: "1"}, {SSCC: "2"}},
+			Lines: []model.Line{{GTIN: "11", Quantity: number("5"), Unit: "PCE"}, {GTIN: "22", Quantity: number("7"), Unit: "PCE"}}}
 	}
 	for _, c := range []struct {
 		name   string
@@ -34,19 +34,19 @@ func TestDiffNamesTheFieldsThatDiffer(t *testing.T) {
 		change func(*doc)
 		want   string
 	}{
-		{"amount due instead of a total", invoice, func(d *doc) { d.Totals = documents.Totals{Payable: number("30.0")} }, ""},
+		{"amount due instead of a total", invoice, func(d *doc) { d.Totals = model.Totals{Payable: number("30.0")} }, ""},
 		{"prepayment", invoice, func(d *doc) { d.Totals.Prepaid = number("5") }, "totals.payable"},
-		{"no total in common", invoice, func(d *doc) { d.Totals = documents.Totals{TaxExclusive: number("30")} },
+		{"no total in common", invoice, func(d *doc) { d.Totals = model.Totals{TaxExclusive: number("30")} },
 			"totals.payable totals.tax_inclusive totals.tax_exclusive"},
 		{"amounts swapped between items", invoice, func(d *doc) { d.Lines[0].NetAmount, d.Lines[1].NetAmount = number("20"), number("10") },
 			"lines.net_amount lines.net_amount"},
 		{"lines reordered", invoice, func(d *doc) { slices.Reverse(d.Lines) }, ""},
-		{"text line", invoice, func(d *doc) { d.Lines = append(d.Lines, documents.Line{Description: "Thanks"}) }, ""},
+		{"text line", invoice, func(d *doc) { d.Lines = append(d.Lines, model.Line{Description: "Thanks"}) }, ""},
 		{"line removed", invoice, func(d *doc) { d.Lines = d.Lines[1:] }, "lines.net_amount"},
 		{"amount from price per 100", invoice, func(d *doc) {
-			d.Lines[0] = documents.Line{Quantity: number("300"), Price: number("3.333"), PriceBasis: number("100")}
+			d.Lines[0] = model.Line{Quantity: number("300"), Price: number("3.333"), PriceBasis: number("100")}
 		}, ""},
-		{"second account", invoice, func(d *doc) { d.Detail.Parties[0].Accounts = []documents.Account{{Account: "A1"}, {Account: "A2"}} },
+		{"second account", invoice, func(d *doc) { d.Detail.Parties[0].Accounts = []model.Account{{Account: "A1"}, {Account: "A2"}} },
 			"parties.accounts"},
 		{"account under the payee", invoice, func(d *doc) { d.Detail.Parties[0].Role = "payee" }, ""},
 		{"debited account", invoice, func(d *doc) { d.Detail.Parties[1].Accounts[0].Account = "B2" }, "parties.debited_accounts"},
@@ -78,31 +78,31 @@ func TestDiffNamesTheFieldsThatDiffer(t *testing.T) {
 // Each case changes one of the fields that Diff compares. TestDiffNamesTheFieldsThatDiffer has the cases that are no change.
 func TestDiffReportsEveryComparedField(t *testing.T) {
 	t.Parallel()
-	type doc = documents.Document
-	gln := func(id string) documents.Identifier { return documents.Identifier{Value: id, Scheme: "0088"} }
+	type doc = model.Document
+	gln := func(id string) model.Identifier { return model.Identifier{Value: id, Scheme: "0088"} }
 	document := func(class string) *doc {
 		one := number("1")
 		d := &doc{Class: class, MessageType: "INVOIC", TypeCode: "380", Number: "1", IssueDate: "2026-11-27", DueDate: "2026-12-27",
-			Currency: "EUR", OrderReference: "PO-7", Packages: []documents.Package{{SSCC: "1"}},
-			Totals: documents.Totals{Payable: one, TaxInclusive: one, TaxExclusive: one, Tax: one, Lines: one, Allowances: one,
+			Currency: "EUR", OrderReference: "PO-7", Packages: []model.Package{{SSCC: "1"}},
+			Totals: model.Totals{Payable: one, TaxInclusive: one, TaxExclusive: one, Tax: one, Lines: one, Allowances: one,
 				Charges: one, Prepaid: one, Rounding: one},
-			Lines: []documents.Line{{GTIN: "11", Quantity: one, Price: one, NetAmount: one, Batch: "L1"}},
-			Detail: documents.Detail{Invoice: &documents.Invoice{PaymentMeans: []string{"58"}},
-				Parties: []documents.Party{
-					{Role: "supplier", TaxID: "DE111111111", Accounts: []documents.Account{{Account: "A1"}}},
-					{Role: "buyer", ID: gln("9520002000019"), Accounts: []documents.Account{{Account: "B1"}}},
+			Lines: []model.Line{{GTIN: "11", Quantity: one, Price: one, NetAmount: one, Batch: "L1"}},
+			Detail: model.Detail{Invoice: &model.Invoice{PaymentMeans: []string{"58"}},
+				Parties: []model.Party{
+					{Role: "supplier", TaxID: "DE111111111", Accounts: []model.Account{{Account: "A1"}}},
+					{Role: "buyer", ID: gln("9520002000019"), Accounts: []model.Account{{Account: "B1"}}},
 					{Role: "delivery", ID: gln("9520002000026")}},
-				References: []documents.Reference{{Role: "payment", Number: "P1"}, {Role: "delivery_note", Number: "DN-1"}},
-				Dates:      []documents.Date{{Role: "period", Value: "2026-10-01", End: "2026-10-31"}}}}
-		if class == documents.ClassOrderResponse {
-			d.Detail.Order = &documents.Order{Status: documents.StatusAccepted, ConfirmedDelivery: "2026-12-01"}
+				References: []model.Reference{{Role: "payment", Number: "P1"}, {Role: "delivery_note", Number: "DN-1"}},
+				Dates:      []model.Date{{Role: "period", Value: "2026-10-01", End: "2026-10-31"}}}}
+		if class == model.ClassOrderResponse {
+			d.Detail.Order = &model.Order{Status: model.StatusAccepted, ConfirmedDelivery: "2026-12-01"}
 		}
 		return d
 	}
 	two := number("2")
 	covered := map[string]bool{}
 	for class, changes := range map[string]map[string]func(*doc){
-		documents.ClassInvoice: {
+		model.ClassInvoice: {
 			"totals.payable":           func(d *doc) { d.Totals.Payable = two },
 			"totals.tax_inclusive":     func(d *doc) { d.Totals.TaxInclusive = two },
 			"totals.tax_exclusive":     func(d *doc) { d.Totals.TaxExclusive = two },
@@ -114,7 +114,7 @@ func TestDiffReportsEveryComparedField(t *testing.T) {
 			"totals.rounding":          func(d *doc) { d.Totals.Rounding = two },
 			"parties.accounts":         func(d *doc) { d.Detail.Parties[0].Accounts[0].Account = "A2" },
 			"parties.debited_accounts": func(d *doc) { d.Detail.Parties[1].Accounts[0].Account = "B2" },
-			"parties.payee":            func(d *doc) { d.Detail.Parties[2] = documents.Party{Role: "payee", ID: gln("9520003000018")} },
+			"parties.payee":            func(d *doc) { d.Detail.Parties[2] = model.Party{Role: "payee", ID: gln("9520003000018")} },
 			"payment_means":            func(d *doc) { d.Detail.Invoice.PaymentMeans[0] = "59" },
 			"payment_details":          func(d *doc) { d.Detail.Parties[0].Accounts[0].Holder = "Factor" },
 			"currency":                 func(d *doc) { d.Currency = "CHF" },
@@ -133,13 +133,13 @@ func TestDiffReportsEveryComparedField(t *testing.T) {
 			"lines.quantity":           func(d *doc) { d.Lines[0].Quantity = two },
 			"lines.gtin":               func(d *doc) { d.Lines[0].GTIN = "22" },
 		},
-		documents.ClassDespatch: {
+		model.ClassDespatch: {
 			"packages.sscc": func(d *doc) { d.Packages[0].SSCC = "2" },
 			"lines.batch":   func(d *doc) { d.Lines[0].Batch = "L2" },
 		},
-		documents.ClassOrderResponse: {
+		model.ClassOrderResponse: {
 			"currency":         func(d *doc) { d.Currency = "CHF" },
-			"order.status":     func(d *doc) { d.Detail.Order.Status = documents.StatusRejected },
+			"order.status":     func(d *doc) { d.Detail.Order.Status = model.StatusRejected },
 			"dates.delivery":   func(d *doc) { d.Detail.Order.ConfirmedDelivery = "2026-12-02" },
 			"parties.delivery": func(d *doc) { d.Detail.Parties[2].ID = gln("9520003000018") },
 			"lines.price":      func(d *doc) { d.Lines[0].Price = two },
@@ -170,8 +170,8 @@ func TestDiffReportsEveryComparedField(t *testing.T) {
 func TestVATIdentifierMayBeWrittenInSeveralWays(t *testing.T) {
 	t.Parallel()
 	from := func(vat string) *identity.Facts {
-		return identity.Of(&documents.Document{Class: documents.ClassInvoice, Number: "1",
-			Detail: documents.Detail{Parties: []documents.Party{{Role: "supplier", TaxID: vat}}}})
+		return identity.Of(&model.Document{Class: model.ClassInvoice, Number: "1",
+			Detail: model.Detail{Parties: []model.Party{{Role: "supplier", TaxID: vat}}}})
 	}
 	for pair, want := range map[[2]string]bool{
 		{"NO999999999MVA", "999999999"}:             true,
@@ -194,35 +194,35 @@ func TestVATIdentifierMayBeWrittenInSeveralWays(t *testing.T) {
 
 func TestChangedPaymentTermsAreDifferences(t *testing.T) {
 	t.Parallel()
-	type doc = documents.Document
-	gln := func(id string) documents.Identifier { return documents.Identifier{Value: id, Scheme: "0088"} }
+	type doc = model.Document
+	gln := func(id string) model.Identifier { return model.Identifier{Value: id, Scheme: "0088"} }
 	invoice := func(format string) *doc {
-		return &doc{Class: documents.ClassInvoice, MessageType: format, Number: "1", DueDate: "2027-01-19", OrderReference: "PO-7",
-			Totals: documents.Totals{Payable: number("40")},
-			Detail: documents.Detail{Invoice: &documents.Invoice{PaymentMeans: []string{"58"}}, Parties: []documents.Party{
+		return &doc{Class: model.ClassInvoice, MessageType: format, Number: "1", DueDate: "2027-01-19", OrderReference: "PO-7",
+			Totals: model.Totals{Payable: number("40")},
+			Detail: model.Detail{Invoice: &model.Invoice{PaymentMeans: []string{"58"}}, Parties: []model.Party{
 				{Role: "supplier", Name: "Acme", ID: gln("9520001000010")},
 				{Role: "buyer", Name: "North", ID: gln("9520002000019"), TaxID: "DE987654321"}}},
-			Lines: []documents.Line{
+			Lines: []model.Line{
 				{GTIN: "11", Quantity: number("10"), Unit: "PCE", Price: number("2"), NetAmount: number("20")},
 				{GTIN: "22", Quantity: number("4"), Price: number("5"), NetAmount: number("20")}}}
 	}
-	payee := func(p documents.Party) func(*doc) {
+	payee := func(p model.Party) func(*doc) {
 		p.Role = "payee"
 		return func(d *doc) { d.Detail.Parties = append(d.Detail.Parties, p) }
 	}
 	means := func(codes ...string) func(*doc) { return func(d *doc) { d.Detail.Invoice.PaymentMeans = codes } }
-	factor := payee(documents.Party{Name: "Factor Bank"})
+	factor := payee(model.Party{Name: "Factor Bank"})
 	for name, c := range map[string]struct {
 		first, second func(*doc)
 		want          string
 	}{
 		"new payee":             {nil, factor, "parties.payee"},
-		"new payee by GLN":      {nil, payee(documents.Party{ID: gln("9520009000014")}), "parties.payee"},
-		"another payee":         {factor, payee(documents.Party{Name: "Other Bank"}), "parties.payee"},
+		"new payee by GLN":      {nil, payee(model.Party{ID: gln("9520009000014")}), "parties.payee"},
+		"another payee":         {factor, payee(model.Party{Name: "Other Bank"}), "parties.payee"},
 		"same payee":            {factor, factor, ""},
 		"payee omitted":         {factor, nil, ""},
-		"supplier as payee":     {nil, payee(documents.Party{Name: "ACME GmbH"}), ""},
-		"another buyer":         {nil, func(d *doc) { d.Detail.Parties[1] = documents.Party{Role: "buyer", TaxID: "DE111111111"} }, "buyer"},
+		"supplier as payee":     {nil, payee(model.Party{Name: "ACME GmbH"}), ""},
+		"another buyer":         {nil, func(d *doc) { d.Detail.Parties[1] = model.Party{Role: "buyer", TaxID: "DE111111111"} }, "buyer"},
 		"buyer's trading name":  {nil, func(d *doc) { d.Detail.Parties[1].Name = "Shop" }, ""},
 		"another due date":      {nil, func(d *doc) { d.DueDate = "2026-12-28" }, "due_date"},
 		"no due date":           {nil, func(d *doc) { d.DueDate = "" }, ""},
@@ -261,8 +261,8 @@ func TestChangedPaymentTermsAreDifferences(t *testing.T) {
 func TestAccountInFreeTextIsAPaymentChangeWithinOneFormat(t *testing.T) {
 	t.Parallel()
 	noting := func(text string) *identity.Facts {
-		return identity.Of(&documents.Document{Class: documents.ClassInvoice, Number: "1",
-			Detail: documents.Detail{Texts: []documents.Text{{Text: text}}}})
+		return identity.Of(&model.Document{Class: model.ClassInvoice, Number: "1",
+			Detail: model.Detail{Texts: []model.Text{{Text: text}}}})
 	}
 	for text, want := range map[string]bool{"Thank you": false, "Pay to DE89 3704 0044 0532 0130 00": true} {
 		if got := identity.MovesPayment(identity.Diff(noting("Thanks"), noting(text))); got != want {

@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // AppendSummary appends the summary of f to b. The encoding is meant only for temporary files.
@@ -44,7 +44,7 @@ func (f *Facts) fields(c *codec) {
 		&f.messageType, &f.currency, &f.due, &f.gross, &f.net, &f.order, &f.deliveries, &f.period, &f.release, &f.shipTo,
 		&f.address, &f.issued, &f.OrderReference, &f.IssuerKey, &f.citedOnLine)
 	if c.reading {
-		f.Test, f.byContent, f.Revision = test == 1, byContent == 1, documents.Revision(revision)
+		f.Test, f.byContent, f.Revision = test == 1, byContent == 1, model.Revision(revision)
 		f.stage = msgtype.Stage(stage)
 		f.MayBeVoid = void == 1
 		copy(f.Content[:], content)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/iban"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Facts holds the values by which a document is compared. It does not retain the document.
@@ -20,8 +20,8 @@ type Facts struct {
 	MayBeVoid                     bool   // it is neither an invoice nor a test, and its function says that it may not be in force
 	OrderReference                string // as sent
 	Class, TypeCode, Number, Date string
-	Format                        documents.Format
-	Revision                      documents.Revision
+	Format                        model.Format
+	Revision                      model.Revision
 	LineCount                     int
 	IssuerKey                     string // see IssuerKeyOf
 
@@ -51,7 +51,7 @@ type Facts struct {
 	buyer                     party         // set only in an invoice
 	stage                     msgtype.Stage // set only in an invoice
 	release                   string        // the call-off of an order; normalised
-	byContent                 bool          // see documents.Document.KeyedByContent
+	byContent                 bool          // see model.Document.KeyedByContent
 	accounts                  []string      // for payment; sorted and distinct
 	cites                     []citation
 	citedOnLine               string         // the first original that a line of a correction names
@@ -77,7 +77,7 @@ const maxNumber = 140
 type body struct {
 	buyer                 party       // the recipient, which for an order is the supplier
 	order                 *orderFacts // nil in other documents
-	totals                documents.Totals
+	totals                model.Totals
 	dueDate               string
 	orders                []string // normalised, sorted and distinct; see ordersOf
 	orderText, paymentRef string
@@ -99,10 +99,10 @@ type orderFacts struct {
 
 // Summarise returns the facts that are in the header of d. It reads only the columns of d, and its parties, references
 // and dates, and the shipment keys of any lines and packages that it has.
-func Summarise(d *documents.Document) *Facts {
+func Summarise(d *model.Document) *Facts {
 	class := msgtype.ClassOf(d.Class)
 	f := &Facts{Test: d.Test, Class: d.Class, TypeCode: withoutLineBreaks(d.TypeCode), Number: withoutLineBreaks(d.Number),
-		Date: d.IssueDate, Format: documents.FormatOf(d.MessageType), Revision: d.Revision(), LineCount: max(d.LineCount, len(d.Lines)),
+		Date: d.IssueDate, Format: model.FormatOf(d.MessageType), Revision: d.Revision(), LineCount: max(d.LineCount, len(d.Lines)),
 		Content: d.GuardContent(), Undated: d.ContentWithoutNumberAndDate(), currency: compact(d.Currency),
 		supplier: partyOf(d, class.Issuers...), issuer: partyOf(d, "issuer"), payee: partyOf(d, "payee"),
 		due: plain(d.Totals.Payable), gross: plain(d.Totals.TaxInclusive), net: plain(d.Totals.TaxExclusive),
@@ -113,7 +113,7 @@ func Summarise(d *documents.Document) *Facts {
 		f.order = "" // it serves only to find the document
 	}
 	if f.supplier.empty() && !class.FromBuyer() { // the mapper may have derived it from another party, such as the message sender
-		f.supplier.add(&documents.Party{Name: d.Supplier.Name, ID: documents.Identifier{Value: d.Supplier.ID}})
+		f.supplier.add(&model.Party{Name: d.Supplier.Name, ID: model.Identifier{Value: d.Supplier.ID}})
 	}
 	if class.Payable {
 		f.buyer = partyOf(d, "buyer", "invoicee")
@@ -148,7 +148,7 @@ func Summarise(d *documents.Document) *Facts {
 }
 
 // cite records a reference that may name the original.
-func (f *Facts) cite(r documents.Reference) {
+func (f *Facts) cite(r model.Reference) {
 	c := citation{number: r.Number}
 	for _, date := range r.Dates {
 		c.date = cmp.Or(c.date, date.Day())
@@ -159,7 +159,7 @@ func (f *Facts) cite(r documents.Reference) {
 }
 
 // Of returns all facts of d.
-func Of(d *documents.Document) *Facts {
+func Of(d *model.Document) *Facts {
 	f := Summarise(d)
 	b := &body{buyer: partyOf(d, "buyer", "invoicee"), totals: d.Totals, dueDate: d.DueDate, orderText: d.OrderReference,
 		orders: ordersOf(d), lines: linesOf(d), paymentText: paymentTextOf(d), statement: statementOf(d)}
@@ -176,7 +176,7 @@ func Of(d *documents.Document) *Facts {
 			place: partyOf(d, "delivery", "ship_to", "consignee")}
 	}
 	if t := &b.totals; !t.Payable.Valid() && t.TaxInclusive.Valid() {
-		t.Payable = documents.NumberOf(t.TaxInclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
+		t.Payable = model.NumberOf(t.TaxInclusive.Decimal().Sub(t.Prepaid.Decimal()).Add(t.Rounding.Decimal()))
 	}
 	for i := range d.Packages {
 		b.ssccs = append(b.ssccs, d.Packages[i].SSCC)
@@ -201,15 +201,15 @@ func (f *Facts) Whole() bool { return f.body != nil }
 
 // Corrects reports whether the document is marked as a replacement or a cancellation.
 func (f *Facts) Corrects() bool {
-	return f.Revision == documents.RevisionReplace || f.Revision == documents.RevisionCancel
+	return f.Revision == model.RevisionReplace || f.Revision == model.RevisionCancel
 }
 
 // IsCorrection reports whether the document is marked as a replacement, a cancellation or a corrected invoice.
-func (f *Facts) IsCorrection() bool { return f.Corrects() || documents.IsCorrectedInvoice(f.TypeCode) }
+func (f *Facts) IsCorrection() bool { return f.Corrects() || model.IsCorrectedInvoice(f.TypeCode) }
 
 // refersBack reports whether the document claims to change an earlier one, in whole or in part.
 func (f *Facts) refersBack() bool {
-	return f.IsCorrection() || f.Revision == documents.RevisionPartial
+	return f.IsCorrection() || f.Revision == model.RevisionPartial
 }
 
 func (f *Facts) citesExactly(number string) bool {
@@ -264,11 +264,11 @@ func (f *Facts) keySide() msgtype.Effect {
 // settles reports whether the document is an invoice or credit note that changes what its recipient owes.
 func (f *Facts) settles() bool {
 	return msgtype.ClassOf(f.Class).Payable && f.side() != msgtype.NotPayable && f.stage != msgtype.Provisional &&
-		!f.is(msgtype.SelfBilled) && f.Revision != documents.RevisionCancel
+		!f.is(msgtype.SelfBilled) && f.Revision != model.RevisionCancel
 }
 
 // accountsOf returns the accounts that d asks to be paid to, and those that it debits.
-func accountsOf(d *documents.Document) (credited, debited []string) {
+func accountsOf(d *model.Document) (credited, debited []string) {
 	for i := range d.Detail.Parties {
 		p := &d.Detail.Parties[i]
 		for _, a := range p.Accounts {
@@ -288,7 +288,7 @@ func accountsOf(d *documents.Document) (credited, debited []string) {
 
 // paymentTextOf returns everything in the header of d that may direct a payment, mapped or not: the payee, accounts
 // and any IBAN. It is comparable only within one format.
-func paymentTextOf(d *documents.Document) string {
+func paymentTextOf(d *model.Document) string {
 	var details []any
 	for _, p := range d.Detail.Parties {
 		if p.Role == "payee" {
@@ -313,7 +313,7 @@ func paymentTextOf(d *documents.Document) string {
 }
 
 // periodOf returns the billing period of d, or "".
-func periodOf(d *documents.Document) string {
+func periodOf(d *model.Document) string {
 	var start, end string
 	for _, date := range d.Detail.Dates {
 		switch date.Role {
@@ -367,7 +367,7 @@ func yearOf(date string) string {
 }
 
 // plain returns n without trailing zeros, or "" if it is absent.
-func plain(n documents.Number) string {
+func plain(n model.Number) string {
 	switch s := n.String(); {
 	case !n.Valid():
 		return ""

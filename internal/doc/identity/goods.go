@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // This file compares what two documents are about: their orders, items and amounts.
@@ -118,7 +118,7 @@ func (l *line) single() bool {
 
 // ordersOf returns the orders that d names anywhere, without placeholders such as N/A. An order names only itself, which
 // says nothing about its issuer.
-func ordersOf(d *documents.Document) []string {
+func ordersOf(d *model.Document) []string {
 	if msgtype.ClassOf(d.Class).FromBuyer() {
 		return nil
 	}
@@ -163,7 +163,7 @@ func (p *pair) items() outcome { return p.commonItems().outcome() }
 // its price or its quantity, and a converter may add a line for freight. Without lines, only the date is left to compare.
 func (p *pair) matchesByValues() bool {
 	if p.e.LineCount == 0 || p.l.LineCount == 0 {
-		return p.days == 0 && p.e.Revision != documents.RevisionCancel
+		return p.days == 0 && p.e.Revision != model.RevisionCancel
 	}
 	prices := p.compareLines(func(l *line) string { return plain(l.statedPrice) })
 	quantities := p.compareLines(func(l *line) string { return l.quantity })

@@ -6,7 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // History is what other documents show about the suppliers of two documents. The zero value shows nothing.
@@ -25,7 +25,7 @@ const ManySuppliers = 3
 
 // IssuerKeyOf returns the identifier or name of the party that numbers d, as it was sent. Stored documents are found by it, and
 // the database computes the same value; see documents.QueueOfIssuer. It does not show that two parties are one.
-func IssuerKeyOf(d *documents.Document) string {
+func IssuerKeyOf(d *model.Document) string {
 	if msgtype.ClassOf(d.Class).FromBuyer() {
 		return cmp.Or(d.Buyer.ID, d.Buyer.Name, d.Issuer.Value)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/docnumber"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Verdict is the relation between two documents.
@@ -278,7 +278,7 @@ func (p *pair) corrects() bool {
 		e.release != l.release && e.Class == l.Class || e.Format != l.Format { // the clocks of two channels cannot order revisions
 		return false
 	}
-	if p.supplier.indirect && (compareText(e.order, l.order) == differ || l.Revision == documents.RevisionCancel && p.totals() == differ) {
+	if p.supplier.indirect && (compareText(e.order, l.order) == differ || l.Revision == model.RevisionCancel && p.totals() == differ) {
 		return false // several suppliers may share the sender, the warehouse or the factor
 	}
 	if p.contradictsOriginal() {
@@ -288,7 +288,7 @@ func (p *pair) corrects() bool {
 		return false
 	}
 	switch date := l.citedDate(e.Number); {
-	case p.link == cites && e.TypeCode != l.TypeCode && !documents.IsCorrectedInvoice(l.TypeCode):
+	case p.link == cites && e.TypeCode != l.TypeCode && !model.IsCorrectedInvoice(l.TypeCode):
 		return false // a final invoice also cites its prepayment invoices
 	case p.link == cites && l.citesExactly(l.Number) && p.items() != agree:
 		return false // its original may have its own number, and the other citation be that of a prepayment invoice
@@ -303,7 +303,7 @@ func (p *pair) corrects() bool {
 // contradictsOriginal reports whether a correction seems to be about another document with the same number, such as
 // one that is held or was never received. A replacement may change the total or the references, but rarely both.
 func (p *pair) contradictsOriginal() bool {
-	if p.l.Revision == documents.RevisionCancel && p.totals() == differ && p.l.total() != "0" {
+	if p.l.Revision == model.RevisionCancel && p.totals() == differ && p.l.total() != "0" {
 		return true
 	}
 	return p.references() == differ && p.totals() != agree && p.lines() != agree
@@ -312,7 +312,7 @@ func (p *pair) contradictsOriginal() bool {
 // movesPayment reports whether the later document is a replacement that directs payment elsewhere.
 func (p *pair) movesPayment() bool {
 	e, l := p.e, p.l
-	return l.Revision == documents.RevisionReplace && msgtype.ClassOf(l.Class).Payable &&
+	return l.Revision == model.RevisionReplace && msgtype.ClassOf(l.Class).Payable &&
 		(len(e.accounts) > 0 && len(missing(l.accounts, e.accounts)) > 0 || changesPayee(e, l))
 }
 
@@ -320,12 +320,12 @@ func (p *pair) movesPayment() bool {
 func (p *pair) repeats(changes []compare.Change) bool {
 	e, l := p.e, p.l
 	if p.scope != OwnPartner || p.link != identical || e.body == nil || l.body == nil || l.Class == msgtype.Generic ||
-		l.Corrects() || l.Revision == documents.RevisionPartial || e.Revision == documents.RevisionCancel {
+		l.Corrects() || l.Revision == model.RevisionPartial || e.Revision == model.RevisionCancel {
 		return false
 	}
 	if e.Format == l.Format { // every value can be compared
 		// The mapped values lack some of the message, such as the IDs of an 856's levels, which the digests have.
-		redated := (l.Revision == documents.RevisionCopy || p.regenerated()) && p.near() && e.Undated == l.Undated
+		redated := (l.Revision == model.RevisionCopy || p.regenerated()) && p.near() && e.Undated == l.Undated
 		return p.sameValues() && (p.redeclares() || redated)
 	}
 	if len(changes) > 0 || p.gainsLines() || msgtype.ClassOf(l.Class).Series {
@@ -338,7 +338,7 @@ func (p *pair) repeats(changes []compare.Change) bool {
 func (p *pair) gainsLines() bool { return p.e.LineCount == 0 && p.l.LineCount > 0 }
 
 // completes reports whether the earlier document may be a summary of the later one. A cancellation needs no lines.
-func (p *pair) completes() bool { return p.gainsLines() && p.e.Revision != documents.RevisionCancel }
+func (p *pair) completes() bool { return p.gainsLines() && p.e.Revision != model.RevisionCancel }
 
 // otherGoods reports whether there is evidence that the documents are about different goods or amounts.
 func (p *pair) otherGoods() bool {

@@ -7,25 +7,25 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // randomInvoice draws each value from a few, so that pairs agree and differ in every combination.
-func randomInvoice(r *rand.Rand) *documents.Document {
+func randomInvoice(r *rand.Rand) *model.Document {
 	pick := func(from ...string) string { return from[r.IntN(len(from))] }
-	party := func(role string) documents.Party {
-		return documents.Party{Role: role, Name: pick("", "Acme", "ACME GmbH", "Bolt"), TaxID: pick("", "", "DE123456789", "DE987654321"),
-			ID:       documents.Identifier{Value: pick("", "1", "2", "9520001000010"), Scheme: pick("", "92", "0088")},
-			Accounts: []documents.Account{{Account: pick("", "A1", "A2")}}}
+	party := func(role string) model.Party {
+		return model.Party{Role: role, Name: pick("", "Acme", "ACME GmbH", "Bolt"), TaxID: pick("", "", "DE123456789", "DE987654321"),
+			ID:       model.Identifier{Value: pick("", "1", "2", "9520001000010"), Scheme: pick("", "92", "0088")},
+			Accounts: []model.Account{{Account: pick("", "A1", "A2")}}}
 	}
-	d := &documents.Document{Class: documents.ClassInvoice, MessageType: pick("INVOIC", "INVOIC", "UBL-INVOICE"),
+	d := &model.Document{Class: model.ClassInvoice, MessageType: pick("INVOIC", "INVOIC", "UBL-INVOICE"),
 		TypeCode: pick("380", "380", "380", "381", "384", "388", "325"), Number: pick("815", "815", "0815", "816"),
 		Function: pick("9", "9", "9", "5", "1", "7"), IssueDate: pick("", "2025-12-29", "2026-01-04", "2026-12-29"),
-		OrderReference: pick("", "PO-1", "PO-2"), Totals: documents.Totals{Payable: number(pick("100", "100", "7", "-100"))},
-		Detail: documents.Detail{Parties: []documents.Party{party(pick("supplier", "supplier", "payee", "issuer"))},
-			References: []documents.Reference{{Role: pick("invoice", "contract"), Number: pick("815", "700")}}}}
+		OrderReference: pick("", "PO-1", "PO-2"), Totals: model.Totals{Payable: number(pick("100", "100", "7", "-100"))},
+		Detail: model.Detail{Parties: []model.Party{party(pick("supplier", "supplier", "payee", "issuer"))},
+			References: []model.Reference{{Role: pick("invoice", "contract"), Number: pick("815", "700")}}}}
 	for range r.IntN(3) {
-		d.Lines = append(d.Lines, documents.Line{GTIN: pick("11", "22"), NetAmount: number(pick("50", "100"))})
+		d.Lines = append(d.Lines, model.Line{GTIN: pick("11", "22"), NetAmount: number(pick("50", "100"))})
 	}
 	return d
 }
@@ -66,7 +66,7 @@ func TestRulesHoldForRandomPairs(t *testing.T) {
 func TestSpellingsOfANumber(t *testing.T) {
 	t.Parallel()
 	numbered := func(n, total string) *identity.Facts {
-		return identity.Of(&documents.Document{Class: documents.ClassInvoice, TypeCode: "380", Number: n, Totals: documents.Totals{Payable: number(total)}})
+		return identity.Of(&model.Document{Class: model.ClassInvoice, TypeCode: "380", Number: n, Totals: model.Totals{Payable: number(total)}})
 	}
 	for pair, want := range map[[2]string]identity.Verdict{
 		{"0000815", "815"}: identity.Suspect, {"HF-00815", "hf 815"}: identity.Suspect, {"HF-00815", "HF00815"}: identity.Suspect,
@@ -84,9 +84,9 @@ func TestSpellingsOfANumber(t *testing.T) {
 // The keys are published and stored, so their values must never change.
 func TestDigestsAreStable(t *testing.T) {
 	t.Parallel()
-	d := &documents.Document{Class: documents.ClassInvoice, TypeCode: "380", Number: "RE-0815", IssueDate: "2026-12-01",
-		Totals: documents.Totals{TaxInclusive: number("119.00")}, Lines: []documents.Line{{GTIN: "11", Quantity: number("4"), NetAmount: number("100")}},
-		Detail: documents.Detail{Parties: []documents.Party{{Role: "supplier", TaxID: "DE123456789", Accounts: []documents.Account{{Account: "A1"}}}}}}
+	d := &model.Document{Class: model.ClassInvoice, TypeCode: "380", Number: "RE-0815", IssueDate: "2026-12-01",
+		Totals: model.Totals{TaxInclusive: number("119.00")}, Lines: []model.Line{{GTIN: "11", Quantity: number("4"), NetAmount: number("100")}},
+		Detail: model.Detail{Parties: []model.Party{{Role: "supplier", TaxID: "DE123456789", Accounts: []model.Account{{Account: "A1"}}}}}}
 	f, owner := identity.Summarise(d), identity.Owner{Organisation: "buyer", Partner: "acme"}
 	const want = "3f0eb4a5-a7f5-802e-9cec-e27a642eab4f 2389985681680735466 [{-5910900973116736703 [6861637706450731270]}]"
 	if got := fmt.Sprint(f.DocumentKey(owner, 0), f.Fingerprint(owner, d), f.AccountUses(owner)); got != want {

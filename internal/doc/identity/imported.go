@@ -3,7 +3,7 @@ package identity
 import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // AnyIssuer is the issuer of the resemblance key that every imported number has.
@@ -24,7 +24,7 @@ func ResemblanceKeys(class, typeCode, number, date string, test bool, issuers ..
 
 // ResemblanceProbes returns the keys of which one was stored if a document resembles an imported number. An invoice type
 // with an unknown effect, such as an accounting system's INV, may stand for any other.
-func ResemblanceProbes(p *documents.Profile, issuers ...string) [][32]byte {
+func ResemblanceProbes(p *model.Profile, issuers ...string) [][32]byte {
 	kinds := storedKinds(p.Class, p.TypeCode)
 	if p.Class == msgtype.Despatch {
 		kinds = append(kinds, "ASN") // as exports call an advice; earlier releases stored no other key for it
@@ -65,7 +65,7 @@ func storedKinds(class, typeCode string) []string {
 func keysLike(class string, kinds []string, number, date string, test bool, issuers []string) (keys [][32]byte) {
 	for _, form := range docnumber.IndexForms(number) {
 		for _, kind := range kinds {
-			f := documents.Former{Class: class, TypeCode: "like " + kind, Number: form, IssueDate: date, Test: test}
+			f := model.Former{Class: class, TypeCode: "like " + kind, Number: form, IssueDate: date, Test: test}
 			for _, issuer := range issuers {
 				if f.Issuer.Value = issuer; issuer == AnyIssuer {
 					keys = append(keys, f.MarkerKey())

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Issued returns the document's date in ISO 8601, with the time of day if it states one, or "".
@@ -22,7 +22,7 @@ func (f *Facts) CompareIssued(other string) int {
 
 // issuedOf returns the date of d in ISO 8601, with the time of day if d states it. The summary of a stored XML document
 // has only the day.
-func issuedOf(d *documents.Document) string {
+func issuedOf(d *model.Document) string {
 	issued := d.IssueDate
 	for _, date := range d.Detail.Dates {
 		if date.Role == "issue" && date.Day() != "" {
@@ -41,7 +41,7 @@ func issuedOf(d *documents.Document) string {
 }
 
 // xmlIssueTime returns the IssueTime of a UBL document, which is not mapped, or "".
-func xmlIssueTime(d *documents.Document) string {
+func xmlIssueTime(d *model.Document) string {
 	isIssueTime := func(element string) bool { return path.Clean("/"+element) == "/IssueTime" }
 	for _, u := range d.Detail.Unmapped {
 		if isIssueTime(u.Path) {

@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // The digests in this file are stored or published. Changing what goes into one orphans the stored values.
@@ -68,7 +68,7 @@ func (f *Facts) supplierNames(o Owner) (names []string) {
 // Fingerprint returns a digest of what d bills, without its number: the supplier, date, total and lines, and the order,
 // deliveries, period and place that tell apart invoices for equal goods. f must be the facts of d. The result is 0 if
 // the document requests no payment, or states too little to be recognised.
-func (f *Facts) Fingerprint(o Owner, d *documents.Document) int64 {
+func (f *Facts) Fingerprint(o Owner, d *model.Document) int64 {
 	if !f.settles() || f.Date == "" || f.total() == "" || f.total() == "0" {
 		return 0
 	}

@@ -10,25 +10,24 @@ import (
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // line is a line item. Its value is the net amount in an invoice, and the quantity in other documents.
 type line struct {
 	no, gtin, item, description, unit string
 	buyerItem                         string
-	value                             documents.Number
-	statedPrice                       documents.Number // of an invoice line; it only explains a different value
-	quantity                          string           // of an invoice line; unsigned, because a credit may have its sign on the price
+	value                             model.Number
+	statedPrice                       model.Number // of an invoice line; it only explains a different value
+	quantity                          string       // of an invoice line; unsigned, because a credit may have its sign on the price
 	batch                             string
 	invoiced                          bool
 	counts                            bool   // towards the totals of an invoice
 	price, delivery                   string // of a line of an order or response; the price is per unit
 }
 
-func linesOf(d *documents.Document) (lines []line) {
+func linesOf(d *model.Document) (lines []line) {
 	payable := msgtype.ClassOf(d.Class).Payable
-	subLines := model.SubLinesOf(d, func(i int) documents.Number { return d.Lines[i].NetAmount }) != model.SubLinesExcluded
+	subLines := model.SubLinesOf(d, func(i int) model.Number { return d.Lines[i].NetAmount }) != model.SubLinesExcluded
 	for i := range d.Lines {
 		l := &d.Lines[i]
 		if l.SubOf != "" && !l.NetAmount.Valid() {
@@ -61,7 +60,7 @@ func countedOf(lines []line) []line {
 	return slices.DeleteFunc(slices.Clone(lines), skipped)
 }
 
-func unitPrice(l *documents.Line) string {
+func unitPrice(l *model.Line) string {
 	if l.Price.Valid() && l.PriceBasis.Sign() > 0 {
 		return l.Price.Decimal().Div(l.PriceBasis.Decimal()).String()
 	}
@@ -69,7 +68,7 @@ func unitPrice(l *documents.Line) string {
 }
 
 // deliveryOf lists the requested delivery dates of a line, and its schedules.
-func deliveryOf(l *documents.Line) string {
+func deliveryOf(l *model.Line) string {
 	if l.Detail == nil {
 		return ""
 	}
@@ -91,7 +90,7 @@ func deliveryOf(l *documents.Line) string {
 
 // netAmount returns the line's net amount. An 810 rarely states one, so it is calculated where quantity and price
 // determine it.
-func netAmount(l *documents.Line) documents.Number {
+func netAmount(l *model.Line) model.Number {
 	if l.NetAmount.Valid() {
 		return l.NetAmount
 	}
@@ -103,7 +102,7 @@ func netAmount(l *documents.Line) documents.Number {
 	if l.PriceBasis.Sign() > 0 {
 		amount = amount.Div(l.PriceBasis.Decimal())
 	}
-	return documents.NumberOf(amount.Round(2))
+	return model.NumberOf(amount.Round(2))
 }
 
 // piece is the one code for the several that mean a piece.

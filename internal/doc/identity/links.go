@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Thousands of suppliers may use one invoice number. So that the database can leave most of their invoices out, each is stored
@@ -48,7 +48,7 @@ func Unlinked(stored *Facts, sought []int32) bool {
 
 // links returns the sorted links. The order number also has the kind whole, and its beginnings have the kind part.
 func (f *Facts) links(whole, part byte) []int32 {
-	isPlainInvoice := f.Class == msgtype.Invoice && f.Revision == documents.RevisionOriginal && !f.IsCorrection() &&
+	isPlainInvoice := f.Class == msgtype.Invoice && f.Revision == model.RevisionOriginal && !f.IsCorrection() &&
 		!f.is(msgtype.SelfBilled) && f.Numbered()
 	statesEnough := !f.supplier.empty() && f.order != "" && len(f.order) <= maxNumber && (f.due != "" || f.gross != "")
 	if !isPlainInvoice || !statesEnough {

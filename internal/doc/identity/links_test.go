@@ -6,32 +6,33 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // linkableInvoice is like randomInvoice, with more ways in which two invoices can have one value in common.
-func linkableInvoice(r *rand.Rand) *documents.Document {
+func linkableInvoice(r *rand.Rand) *model.Document {
 	pick := func(from ...string) string { return from[r.IntN(len(from))] }
-	party := func(role string) documents.Party {
-		return documents.Party{Role: role, Name: pick("", "Acme", "ACME GmbH", "Acme North", "Bolt", "Müller", "Mueller KG", "Crane"),
+	party := func(role string) model.Party {
+		return model.Party{Role: role, Name: pick("", "Acme", "ACME GmbH", "Acme North", "Bolt", "Müller", "Mueller KG", "Crane"),
 			TaxID:      pick("", "", "", "DE123456789", "123456789", "ATU12345678", "U12345678", "12345678", "NO987654321MVA", "987654321", "X12", "DEX12"),
-			ID:         documents.Identifier{Value: pick("", "", "1", "01", "2", "3", "9520001000010", "DE123456789"), Scheme: pick("", "92", "0088")},
-			Endpoint:   documents.Identifier{Value: pick("", "", "", "", "9520001000010", "9520001000027")},
-			References: []documents.Reference{{Role: "company_registration", Number: pick("", "", "", "HRB 123456", "9520001000027")}},
-			Accounts:   []documents.Account{{Account: pick("", "", "A1", "a 1", "A2", "A3")}}}
+			ID:         model.Identifier{Value: pick("", "", "1", "01", "2", "3", "9520001000010", "DE123456789"), Scheme: pick("", "92", "0088")},
+			Endpoint:   model.Identifier{Value: pick("", "", "", "", "9520001000010", "9520001000027")},
+			References: []model.Reference{{Role: "company_registration", Number: pick("", "", "", "HRB 123456", "9520001000027")}},
+			Accounts:   []model.Account{{Account: pick("", "", "A1", "a 1", "A2", "A3")}}}
 	}
 	d := randomInvoice(r)
 	d.Function, d.TypeCode = pick("9", "9", "9", "9", "9", "5", "7"), pick("380", "380", "380", "380", "380", "381", "384", "389")
 	d.OrderReference = pick("", "N/A", "0", "PO-1", "po 01", "1", "PO 4500", "4500", "4500123", "4500123/10", "45001231", "45001241", "77", "78")
-	total := func() (n documents.Number) {
+	total := func() (n model.Number) {
 		if text := pick("", "", "0", "100", "-100.0", "7", "8", "9", "10", "11"); text != "" {
 			n = number(text)
 		}
 		return n
 	}
-	d.Totals = documents.Totals{Payable: total(), TaxInclusive: total(), TaxExclusive: total()}
-	d.Detail.Parties = []documents.Party{party(pick("supplier", "supplier", "payee", "issuer")), party(pick("issuer", "payee", "buyer", "buyer"))}
+	d.Totals = model.Totals{Payable: total(), TaxInclusive: total(), TaxExclusive: total()}
+	d.Detail.Parties = []model.Party{party(pick("supplier", "supplier", "payee", "issuer")), party(pick("issuer", "payee", "buyer", "buyer"))}
 	return d
 }
 

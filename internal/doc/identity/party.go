@@ -7,7 +7,7 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // minIdentifier is the length from which equal identifiers show that two parties are the same, whatever their
@@ -38,7 +38,7 @@ func (s *party) identifiedIn(other *party) bool {
 func (s *party) isWarehouse() bool { return s.role == "ship_from" || s.role == "consignor" }
 
 // partyOf merges the parties of d that have the first of the roles that d states.
-func partyOf(d *documents.Document, roles ...string) party {
+func partyOf(d *model.Document, roles ...string) party {
 	for _, role := range roles {
 		s := party{role: role}
 		for i := range d.Detail.Parties {
@@ -57,7 +57,7 @@ func partyOf(d *documents.Document, roles ...string) party {
 var identifyingReferences = []string{"tax_id", "tax_registration", "company_registration", "government_reference",
 	"additional_id", "creditor"}
 
-func (s *party) add(p *documents.Party) {
+func (s *party) add(p *model.Party) {
 	name := p.Name
 	if name == "" && len(p.Address) > 0 { // the first line of an unstructured address
 		name = p.Address[0]

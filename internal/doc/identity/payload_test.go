@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/readers"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
@@ -19,7 +19,7 @@ const (
 )
 
 // sentInvoice maps an INVOIC for 10 pieces at 10, after replacing each old text by a new one.
-func sentInvoice(t *testing.T, oldNew ...string) *documents.Document {
+func sentInvoice(t *testing.T, oldNew ...string) *model.Document {
 	t.Helper()
 	const text = "UNB+UNOC:3+ACME:ZZ+HOME:ZZ+260302:0800+1'UNH+1+INVOIC:D:01B:UN'BGM+380+1+9'DTM+137:20260302:102'" + supplierSegment +
 		buyerSegment + "CUX+2:EUR:4'LIN+1++A:SA'QTY+47:10:PCE'MOA+203:100'PRI+AAA:10'UNS+S'MOA+79:100'MOA+77:100'UNT+0+1'UNZ+1+1'"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/compare"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 func (p *pair) suspicion() Suspicion {
@@ -34,7 +34,7 @@ func (p *pair) mayShareNumber() bool {
 	sameNumber := p.link == identical || p.link == respelled
 	equalGoods := p.whole() && p.amounts() == agree && !p.otherGoods() && !p.sameDelivery()
 	plausible := p.amongManySuppliers() || p.days == 0 && !p.sharesOwnAccount()
-	return suppliersMayDiffer && sameNumber && equalGoods && plausible && p.l.Revision == documents.RevisionOriginal
+	return suppliersMayDiffer && sameNumber && equalGoods && plausible && p.l.Revision == model.RevisionOriginal
 }
 
 // agreements returns what the documents have in common.

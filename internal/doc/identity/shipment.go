@@ -6,14 +6,14 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxRespelledNotes bounds the delivery notes of an advice that are also looked up with other leading zeros.
 const maxRespelledNotes = 16
 
-func (f *Facts) setShipment(d *documents.Document) {
+func (f *Facts) setShipment(d *model.Document) {
 	keys, notes := shipment.KeysAndNotes(d)
 	f.Shipment = slices.Clone(keys) // without the spare capacity
 	if len(keys) > 0 {
@@ -96,7 +96,7 @@ func mergeKeys(a, b []shipment.Key) []shipment.Key {
 
 // restates reports whether the function of a whole advice says that it is a copy or a version of an earlier one.
 func (f *Facts) restates() bool {
-	return f.Corrects() || f.Revision == documents.RevisionCopy || f.Revision == documents.RevisionPartial && !f.body.addition
+	return f.Corrects() || f.Revision == model.RevisionCopy || f.Revision == model.RevisionPartial && !f.body.addition
 }
 
 // mayReviseShipment reports whether the earlier advice could be the original that the later one claims to have. New
@@ -115,13 +115,13 @@ func (p *pair) mayReviseShipment() bool {
 func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 	e, l := p.e, p.l
 	keys := shipment.Shared(e.Shipment, l.ShipmentLookups())
-	if len(keys) == 0 || p.days >= shipment.ReuseDays || e.Revision == documents.RevisionCancel ||
+	if len(keys) == 0 || p.days >= shipment.ReuseDays || e.Revision == model.RevisionCancel ||
 		shipment.IsReturn(e.TypeCode) != shipment.IsReturn(l.TypeCode) {
 		return nil
 	}
 	sameOrder := compareText(e.order, l.order) != differ
 	onlyTracked := !slices.ContainsFunc(keys, func(k shipment.Key) bool { return !l.Tracks(k) })
-	if onlyTracked && l.Revision == documents.RevisionOriginal && (!sameOrder || shipment.OtherPlaceID(e.shipTo, l.shipTo)) {
+	if onlyTracked && l.Revision == model.RevisionOriginal && (!sameOrder || shipment.OtherPlaceID(e.shipTo, l.shipTo)) {
 		return nil // as in shipment.Repeated, but without loading every advice of the consignment
 	}
 	if e.Whole() && l.Whole() {
@@ -170,7 +170,7 @@ func repeatedGoods(a, b *shipment.Shipment, loads []shipment.Key) []shipment.Key
 // shipment of the earlier one. A carrier's number does not show that, because a consignment may have several advices.
 func (p *pair) replacesShipment() bool {
 	e, l := p.e, p.l
-	if l.Revision != documents.RevisionReplace || p.scope != OwnPartner || p.supplier.relation != sameParty ||
+	if l.Revision != model.RevisionReplace || p.scope != OwnPartner || p.supplier.relation != sameParty ||
 		e.Format != l.Format || !e.Whole() || !l.Whole() || p.days > nearDays {
 		return false
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/notation"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // statement separates the values of a document from its declarations, which say only how it was sent: the specification
@@ -25,7 +25,7 @@ type statement struct {
 var purposePaths = []string{"BIG.8.1", "BSN.1.1", "BEG.1.1", "BAK.1.1"}
 
 // statementOf returns the statement of a document that was just mapped. A stored one may lack values, so it has none.
-func statementOf(d *documents.Document) (s statement) {
+func statementOf(d *model.Document) (s statement) {
 	f := msgtype.FunctionOf(d.Function)
 	if d.ContentWithoutNumberAndDate() == [32]byte{} || d.Class == msgtype.Generic || f.Stage != msgtype.Final ||
 		f.Revision != msgtype.Original && f.Revision != msgtype.Copy {
@@ -39,16 +39,16 @@ func statementOf(d *documents.Document) (s statement) {
 	rest.ID, rest.Function, rest.MessageType, rest.Lines, rest.Detail.Findings = uuid.Nil, "", "", nil, nil
 	rest.Detail.Validation = nil
 	rest.IssueDate = ""
-	rest.Detail.Dates = slices.DeleteFunc(slices.Clone(d.Detail.Dates), func(date documents.Date) bool {
+	rest.Detail.Dates = slices.DeleteFunc(slices.Clone(d.Detail.Dates), func(date model.Date) bool {
 		return date.Role == "issue" || date.Role == "invoice"
 	})
-	rest.Detail.Texts = slices.DeleteFunc(slices.Clone(d.Detail.Texts), func(t documents.Text) bool {
+	rest.Detail.Texts = slices.DeleteFunc(slices.Clone(d.Detail.Texts), func(t model.Text) bool {
 		if t.Role == "specification" {
 			declared = append(declared, t.Text, t.Code)
 		}
 		return t.Role == "specification"
 	})
-	rest.Detail.Unmapped = slices.DeleteFunc(slices.Clone(d.Detail.Unmapped), func(u documents.Unmapped) bool {
+	rest.Detail.Unmapped = slices.DeleteFunc(slices.Clone(d.Detail.Unmapped), func(u model.Unmapped) bool {
 		confirms := u.Value == "06" && slices.Contains(purposePaths, u.Path)
 		if confirms {
 			declared = append(declared, u.Value)

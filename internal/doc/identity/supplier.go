@@ -1,6 +1,6 @@
 package identity
 
-import "github.com/edigw/edigw/internal/store/documents"
+import "github.com/edigw/edigw/internal/doc/model"
 
 // SameSupplier reports whether two documents of one partner have the same issuer. known is false if they state nothing
 // that can be compared.
@@ -12,7 +12,7 @@ func SameSupplier(a, b *Facts) (same, known bool) {
 // IssuedBy is like SameSupplier, but compares the issuer with a name and an identifier. Either may be empty.
 func (f *Facts) IssuedBy(name, id string) (same, known bool) {
 	var other Facts
-	other.supplier.add(&documents.Party{Name: name, ID: documents.Identifier{Value: id}})
+	other.supplier.add(&model.Party{Name: name, ID: model.Identifier{Value: id}})
 	if len(other.supplier.id) == len(f.supplier.id) { // interchanges and documents name the same scheme differently
 		other.supplier.scheme = f.supplier.scheme
 	}

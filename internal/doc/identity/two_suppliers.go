@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Two suppliers may use one number, but a sender may also correct any party, or name it differently in a second format.
@@ -159,7 +159,7 @@ func (p *pair) differsElsewhere() bool {
 
 // claimsOriginal reports whether the later document says that it corrects or copies one like the earlier document.
 func (p *pair) claimsOriginal() bool {
-	return p.l.refersBack() || p.l.Revision == documents.RevisionCopy && p.totals() != differ
+	return p.l.refersBack() || p.l.Revision == model.RevisionCopy && p.totals() != differ
 }
 
 // otherOrderAndTotal needs only the summaries, which spares a hub from loading most candidates.
@@ -172,7 +172,7 @@ func (p *pair) awaitsLines() bool { return !p.whole() && !p.onlyHeaders }
 
 func (p *pair) mayBeVersion() bool {
 	// An unmapped message has only its sender, and a document cannot be dated after its own cancellation.
-	followsCancellation := p.e.Revision == documents.RevisionCancel && p.l.Date > p.e.Date
+	followsCancellation := p.e.Revision == model.RevisionCancel && p.l.Date > p.e.Date
 	namesNoSupplier := !p.supplier.named && p.scope != OtherPartner && p.l.Class != msgtype.Generic && !followsCancellation
 	if !p.claimsOriginal() && !namesNoSupplier || p.otherOrderAndTotal() {
 		return false
@@ -201,7 +201,7 @@ func (p *pair) mayBeResent() bool {
 	switch {
 	case p.incomparable() && (p.days == 0 && p.totals() == agree || p.sharesArticle()):
 		return true // a converter may cut or translate the descriptions
-	case p.items() == differ, p.e.Revision == documents.RevisionCancel && p.e.LineCount == 0:
+	case p.items() == differ, p.e.Revision == model.RevisionCancel && p.e.LineCount == 0:
 		return false
 	case p.orders() == agree && !p.orderServesBoth(), p.sameDelivery():
 		return true

@@ -12,7 +12,7 @@ import (
 )
 
 // Ref is a document key: it identifies a partner's business document independently of the interchange. See
-// documents.Document.GuardKey.
+// model.Document.GuardKey.
 type Ref struct {
 	Partner string
 	Key     [32]byte
@@ -32,7 +32,7 @@ type Lineage struct {
 	Contents  [][32]byte
 	Documents []uuid.UUID // parallel to Contents
 	MessageID string
-	Stamp     string // timestamp of the newest revision; see documents.Stamp
+	Stamp     string // timestamp of the newest revision; see model.Stamp
 	Imported  bool   // the key was imported from a former gateway and has no documents
 	PurgeOn   time.Time
 

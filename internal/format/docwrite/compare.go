@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // difference is a value that the input and the document that was read back do not share.
@@ -24,15 +24,15 @@ func (d difference) added() bool {
 // comparison compares the input with the document that was read back. The rules are in equivalence.go.
 type comparison struct {
 	*job
-	read *documents.Document
+	read *model.Document
 
-	line   *documents.Line // the line of the input that is being compared, or nil
+	line   *model.Line     // the line of the input that is being compared, or nil
 	orders map[string]bool // the order numbers in the header and lines of the input
 }
 
 // compare reports every value of the input that read lacks or has changed. If there are none, it reports the values
 // that the input does not have and does not imply.
-func (j *job) compare(read *documents.Document, composed *draft.Message) {
+func (j *job) compare(read *model.Document, composed *draft.Message) {
 	c := &comparison{job: j, read: aligned(j.doc, read, composed), orders: map[string]bool{j.doc.OrderReference: true}}
 	for i := range j.doc.Lines {
 		c.orders[j.doc.Lines[i].OrderReference] = true
@@ -106,7 +106,7 @@ func (c *comparison) differences(found []difference, key string, want, got refle
 		}
 		return c.differences(found, key, want.Elem(), got.Elem())
 	case t.Kind() == reflect.Struct:
-		if l, ok := want.Addr().Interface().(*documents.Line); ok {
+		if l, ok := want.Addr().Interface().(*model.Line); ok {
 			c.line = l
 			defer func() { c.line = nil }()
 		}
@@ -226,7 +226,7 @@ func quote(text string) string {
 
 // aligned returns a copy of read whose lines and packages are in the order of the input, without the package that the
 // writer added. It returns them as they are if the reader found a different number.
-func aligned(input, read *documents.Document, composed *draft.Message) *documents.Document {
+func aligned(input, read *model.Document, composed *draft.Message) *model.Document {
 	d := *read
 	d.Lines, d.Packages = slices.Clone(read.Lines), slices.Clone(read.Packages)
 	if composed.Lines == nil || len(composed.Lines) != len(read.Lines) || len(composed.Packages) != len(read.Packages) {
@@ -238,7 +238,7 @@ func aligned(input, read *documents.Document, composed *draft.Message) *document
 		}
 		return composed.Packages[inMessage-1] + 1
 	}
-	d.Packages = make([]documents.Package, len(input.Packages))
+	d.Packages = make([]model.Package, len(input.Packages))
 	for i, p := range read.Packages {
 		if at := composed.Packages[i]; at != draft.Added {
 			p.Parent = position(p.Parent)

@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -199,7 +200,7 @@ func (d *decoder) specialLeaf(v reflect.Value, at *path) error {
 // knownFields lists the fields of a struct that a user would write.
 func knownFields(t reflect.Type) string {
 	if t == reflect.TypeFor[documents.Stored]() {
-		t = reflect.TypeFor[documents.Document]()
+		t = reflect.TypeFor[model.Document]()
 	}
 	var names []string
 	for _, f := range fieldsOf(t) {

@@ -15,26 +15,26 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/guideset"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/draft"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/segments"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // format is a value of a partner's send.format setting.
 type format struct {
 	name, title string
-	standard    documents.Format
+	standard    model.Format
 	release     string
 }
 
 var formats = []format{
-	{"eancom-d96a", "EANCOM D.96A", documents.FormatEDIFACT, "96A"},
-	{"eancom-d01b", "EANCOM D.01B", documents.FormatEDIFACT, "01B"},
-	{"x12-004010", "X12 004010", documents.FormatX12, "004010"},
-	{"x12-005010", "X12 005010", documents.FormatX12, "005010"},
-	{"peppol-ubl", "Peppol BIS Billing", documents.FormatUBL, ""},
+	{"eancom-d96a", "EANCOM D.96A", model.FormatEDIFACT, "96A"},
+	{"eancom-d01b", "EANCOM D.01B", model.FormatEDIFACT, "01B"},
+	{"x12-004010", "X12 004010", model.FormatX12, "004010"},
+	{"x12-005010", "X12 005010", model.FormatX12, "005010"},
+	{"peppol-ubl", "Peppol BIS Billing", model.FormatUBL, ""},
 }
 
 // Formats returns the names of the formats.
@@ -72,7 +72,7 @@ type Message struct {
 	Delimiters edi.Delimiters
 
 	// Document is Content as the partner will read it. Its Test field is that of the input, for the envelope to state.
-	Document *documents.Document
+	Document *model.Document
 
 	job      *job
 	composed *draft.Message // nil for XML
@@ -125,7 +125,7 @@ func Write(input []byte, to Target) (*Message, error) {
 		return nil, j.failure()
 	}
 	write := j.writeSegments
-	if j.standard == documents.FormatUBL {
+	if j.standard == model.FormatUBL {
 		write = j.writeXML
 	}
 	m, err := write()
@@ -143,15 +143,15 @@ func Write(input []byte, to Target) (*Message, error) {
 type job struct {
 	format
 	charset, addresses string // see Target
-	doc                *documents.Document
+	doc                *model.Document
 	aliases            map[any]any // from the fields that prepare added to the fields of the input
 	problems           []draft.Problem
 
 	guide     *guide.Guide // nil if the partner has none for the message type
 	style     segments.Style
-	version   string            // GS08
-	completed bool              // the guide's values have been written
-	hashTotal *documents.Number // CTT02, if a hand-written document states it
+	version   string        // GS08
+	completed bool          // the guide's values have been written
+	hashTotal *model.Number // CTT02, if a hand-written document states it
 }
 
 // report records a problem with the field that source points to.
@@ -222,7 +222,7 @@ func (j *job) writeSegments() (*Message, error) {
 
 func (j *job) encodeAndVerify(composed *draft.Message) (*Message, error) {
 	encode := j.encodeEDIFACT
-	if j.standard == documents.FormatX12 {
+	if j.standard == model.FormatX12 {
 		encode = j.encodeX12
 	}
 	interchange, m, err := encode(composed)

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -227,7 +228,7 @@ func TestMalformedJSONIsRejected(t *testing.T) {
 }
 
 // stored returns the JSON that the API has for a received document.
-func stored(t testing.TB, d *documents.Document) []byte {
+func stored(t testing.TB, d *model.Document) []byte {
 	t.Helper()
 	s := documents.Stored{Partner: "p", State: "live", Key: uuid.New(), Purpose: d.Revision().String(), Balance: d.Effect(),
 		Report: &documents.Report{By: "erp"}, Document: *d}
@@ -271,7 +272,7 @@ func TestReceivedDocumentsCanBeConvertedBetweenAllFormats(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					comparable := func(d *documents.Document) []string {
+					comparable := func(d *model.Document) []string {
 						return strings.Fields(strings.NewReplacer("H87", "PCE", "ship_to", "delivery").Replace(strings.Join(facts(d, true), " ")))
 					}
 					if diff := cmp.Diff(comparable(d), comparable(receive(t, envelop(second))[0])); diff != "" {

@@ -9,8 +9,8 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // This file lists every way in which the document that was read back may differ from the input. A field that is not
@@ -42,8 +42,8 @@ var synonyms = map[string]string{"H87": "PCE", "XBG": "BG", "XBX": "BX", "XCT": 
 // equal compares two leaves. Numbers are equal if their values are, because X12 fixes the scale of some amounts.
 func equal(key string, want, got reflect.Value) bool {
 	switch w := want.Interface().(type) {
-	case documents.Number:
-		return same(w, got.Interface().(documents.Number))
+	case model.Number:
+		return same(w, got.Interface().(model.Number))
 	case string:
 		g := got.String()
 		return w == g || strings.HasSuffix(key, "Unit") && cmp.Or(synonyms[w], w) == cmp.Or(synonyms[g], g)
@@ -51,7 +51,7 @@ func equal(key string, want, got reflect.Value) bool {
 	return reflect.DeepEqual(want.Interface(), got.Interface())
 }
 
-func same(a, b documents.Number) bool {
+func same(a, b model.Number) bool {
 	return a.Valid() == b.Valid() && a.Decimal().Equal(b.Decimal())
 }
 
@@ -72,20 +72,20 @@ func (c *comparison) implies(key string, got reflect.Value) bool {
 		"Totals.Payable", "Line.NetAmount", "Tax.Basis", "Tax.Amount", "AllowanceCharge.Amount":
 		return true // calculated from stated values, and verified by the reader's checks
 	case "Line.TaxCategory", "Line.TaxRate", "AllowanceCharge.TaxCategory", "AllowanceCharge.TaxRate", "Tax.Category", "Invoice.Taxes":
-		return c.standard == documents.FormatUBL && (key != "Invoice.Taxes" || len(d.Detail.Invoice.Taxes) == 0)
+		return c.standard == model.FormatUBL && (key != "Invoice.Taxes" || len(d.Detail.Invoice.Taxes) == 0)
 	case "Batch.Unit", "Schedule.Unit":
 		return cmp.Or(synonyms[text], text) == cmp.Or(synonyms[l.Unit], l.Unit)
 	case "Price.Basis", "Price.Unit": // UBL has one basis for the net and the gross price
-		return c.standard == documents.FormatUBL
+		return c.standard == model.FormatUBL
 	case "Package.Quantity":
-		return got.Interface().(documents.Number).String() == "1"
+		return got.Interface().(model.Number).String() == "1"
 	case "AllowanceCharge.Code", "PaymentTerm.Code":
 		return text == "ZZZZ" || text == "ZZZ" // mutually defined
 	case "Detail.References": // the N9 that an 850 needs in front of its notes
-		r := got.Interface().(documents.Reference)
-		return c.standard == documents.FormatX12 && len(d.Detail.Texts) > 0 && r.Qualifier == "L1" && r.Number == "NOTES"
+		r := got.Interface().(model.Reference)
+		return c.standard == model.FormatX12 && len(d.Detail.Texts) > 0 && r.Qualifier == "L1" && r.Number == "NOTES"
 	case "LineDetail.Quantities": // the number of inner packs
-		q := got.Interface().(documents.Quantity)
+		q := got.Interface().(model.Quantity)
 		return q.Qualifier == "PO401" && q.Role == "information"
 	case "Invoice.PaymentMeans":
 		return text == "1" // not defined
@@ -98,40 +98,40 @@ func (c *comparison) implies(key string, got reflect.Value) bool {
 func (c *comparison) repeats(key string, entry any) bool {
 	d, l := c.doc, c.line
 	switch e := entry.(type) {
-	case *documents.Date:
+	case *model.Date:
 		return c.repeatsDate(key, e)
-	case *documents.Reference:
+	case *model.Reference:
 		plain := e.Line+e.Version+e.Text == "" && len(e.Also)+len(e.Dates) == 0
 		return plain && key == "Detail.References" && e.Role == "order" && c.orders[e.Number] ||
 			plain && l != nil && e.Role == "batch" && e.Number == l.Batch
-	case *documents.Quantity: // recalculated for each message
+	case *model.Quantity: // recalculated for each message
 		return key == "Detail.Counts" && (e.Role == "lines" || e.Role == "levels" || e.Qualifier == hashTotal)
-	case *documents.Currency:
+	case *model.Currency:
 		own := e.Code == d.Currency || d.Detail.Invoice != nil && e.Code == d.Detail.Invoice.TaxCurrency
 		usual := slices.Contains([]string{"", "2", "6"}, e.Usage) && slices.Contains([]string{"", "4", "9"}, e.Function)
 		return e.Code != "" && own && usual && !e.Rate.Valid() && !e.Base.Valid() && e.Market == ""
-	case *documents.PaymentTerm: // only the due date
-		bare := documents.PaymentTerm{Type: e.Type, Dates: e.Dates}
+	case *model.PaymentTerm: // only the due date
+		bare := model.PaymentTerm{Type: e.Type, Dates: e.Dates}
 		return l == nil && (e.Type == "1" || e.Type == "3") && reflect.DeepEqual(*e, bare) && len(e.Dates) == 1 &&
 			c.repeatsDate("PaymentTerm.Dates", &e.Dates[0])
-	case *documents.Text:
+	case *model.Text:
 		return e.Role == "specification" || e.Role == "exemption_reason" && d.Detail.Invoice != nil &&
-			slices.ContainsFunc(d.Detail.Invoice.Taxes, func(t documents.Tax) bool { return t.Exemption == e.Text && t.ExemptionCode == e.Code })
-	case *documents.Tax: // X12 states the total tax as a tax of type TX
+			slices.ContainsFunc(d.Detail.Invoice.Taxes, func(t model.Tax) bool { return t.Exemption == e.Text && t.ExemptionCode == e.Code })
+	case *model.Tax: // X12 states the total tax as a tax of type TX
 		return (key == "Invoice.Taxes" || key == "Order.Taxes") && e.Amount.Valid() && same(e.Amount, d.Totals.Tax) &&
-			reflect.DeepEqual(*e, documents.Tax{Function: e.Function, Type: "TX", Amount: e.Amount})
-	case *documents.NamedLocation: // the place of delivery of a schedule
+			reflect.DeepEqual(*e, model.Tax{Function: e.Function, Type: "TX", Amount: e.Amount})
+	case *model.NamedLocation: // the place of delivery of a schedule
 		return key == "LineDetail.Locations" && e.Qualifier == "7" && e.Name == "" && e.ID.Value != "" &&
-			slices.ContainsFunc(l.Detail.Schedules, func(s documents.Schedule) bool { return s.Location.Value == e.ID.Value })
-	case *documents.AllowanceCharge:
+			slices.ContainsFunc(l.Detail.Schedules, func(s model.Schedule) bool { return s.Location.Value == e.ID.Value })
+	case *model.AllowanceCharge:
 		return l != nil && isPriceDiscount(l, e)
 	}
 	return false
 }
 
-func (c *comparison) repeatsDate(key string, date *documents.Date) bool {
+func (c *comparison) repeatsDate(key string, date *model.Date) bool {
 	d, day := c.doc, ""
-	despatch, order := cmp.Or(d.Detail.Despatch, &documents.Despatch{}), cmp.Or(d.Detail.Order, &documents.Order{})
+	despatch, order := cmp.Or(d.Detail.Despatch, &model.Despatch{}), cmp.Or(d.Detail.Order, &model.Order{})
 	switch l := c.line; {
 	case l == nil && (key == "Detail.Dates" || key == "PaymentTerm.Dates" && date.Role == "due"):
 		day = map[string]string{"issue": d.IssueDate, "due": d.DueDate, "despatch": despatch.DespatchDate,
@@ -146,11 +146,11 @@ func (c *comparison) repeatsDate(key string, date *documents.Date) bool {
 }
 
 // isPriceDiscount reports whether a is only the difference between the gross and net prices of the line.
-func isPriceDiscount(l *documents.Line, a *documents.AllowanceCharge) bool {
-	if len(a.Amounts) != 1 || a.Amounts[0].Role != "price_discount" || !reflect.DeepEqual(*a, documents.AllowanceCharge{Amounts: a.Amounts}) {
+func isPriceDiscount(l *model.Line, a *model.AllowanceCharge) bool {
+	if len(a.Amounts) != 1 || a.Amounts[0].Role != "price_discount" || !reflect.DeepEqual(*a, model.AllowanceCharge{Amounts: a.Amounts}) {
 		return false
 	}
-	return slices.ContainsFunc(l.Detail.Prices, func(p documents.Price) bool {
+	return slices.ContainsFunc(l.Detail.Prices, func(p model.Price) bool {
 		return p.Role == "gross" && p.Price.Decimal().Sub(l.Price.Decimal()).Equal(a.Amounts[0].Amount.Decimal())
 	})
 }
@@ -158,7 +158,7 @@ func isPriceDiscount(l *documents.Line, a *documents.AllowanceCharge) bool {
 // restate adds values of the input to the document that was read back if that document expresses them in another way.
 func (c *comparison) restate() {
 	want, got := c.doc, c.read
-	if want.Issuer == (documents.Identifier{}) { // it follows from the parties
+	if want.Issuer == (model.Identifier{}) { // it follows from the parties
 		got.Issuer = want.Issuer
 	}
 	if fromEnvelope(got.Issuer) { // the placeholder that the message was verified with
@@ -166,7 +166,7 @@ func (c *comparison) restate() {
 			"%s the id %s, or remove this field", c.title, msgtype.ClassOf(want.Class).Issuers[0], quote(want.Issuer.Value))
 		got.Issuer = want.Issuer
 	}
-	if c.standard == documents.FormatUBL && want.Function == "9" { // every UBL document is an original
+	if c.standard == model.FormatUBL && want.Function == "9" { // every UBL document is an original
 		got.Function = want.Function
 	}
 	for i := range min(len(want.Lines), len(got.Lines)) {
@@ -174,12 +174,12 @@ func (c *comparison) restate() {
 	}
 	for i := range min(len(want.Packages), len(got.Packages)) { // a package that was listed below the line it contains
 		if w := want.Packages[i].Detail; w != nil && w.Line > 0 && w.Line <= len(got.Lines) && got.Lines[w.Line-1].Package == i+1 {
-			rest := *cmp.Or(got.Packages[i].Detail, &documents.PackageDetail{})
+			rest := *cmp.Or(got.Packages[i].Detail, &model.PackageDetail{})
 			rest.Line, got.Packages[i].Detail = w.Line, &rest
 		}
 	}
 	c.restateParties()
-	if c.standard == documents.FormatX12 {
+	if c.standard == model.FormatX12 {
 		c.restateTotals()
 		for i := range min(len(want.Packages), len(got.Packages)) {
 			restateTare(&want.Packages[i], &got.Packages[i])
@@ -188,12 +188,12 @@ func (c *comparison) restate() {
 }
 
 // restateTare accounts for several cartons that form one outer package. An 856 states them like a pallet of those cartons.
-func restateTare(want, got *documents.Package) {
+func restateTare(want, got *model.Package) {
 	if want.Type == got.Type || got.Type != "PX" || got.Quantity.Valid() || got.Detail == nil {
 		return
 	}
 	rest := *got.Detail
-	i := slices.IndexFunc(rest.Quantities, func(q documents.Quantity) bool { return q.Role == "packages" })
+	i := slices.IndexFunc(rest.Quantities, func(q model.Quantity) bool { return q.Role == "packages" })
 	if i < 0 {
 		return
 	}
@@ -202,11 +202,11 @@ func restateTare(want, got *documents.Package) {
 	got.Detail = &rest
 }
 
-func (c *comparison) restateLine(want, got *documents.Line) {
+func (c *comparison) restateLine(want, got *model.Line) {
 	if want.OrderReference == c.read.OrderReference {
 		got.OrderReference = cmp.Or(got.OrderReference, want.OrderReference)
 	}
-	if c.standard == documents.FormatX12 && !got.NetAmount.Valid() {
+	if c.standard == model.FormatX12 && !got.NetAmount.Valid() {
 		got.NetAmount = got.ImpliedAmount()
 	}
 	if !got.PriceBasis.Valid() && want.PriceBasis.Decimal().Equal(decimal.NewFromInt(1)) {
@@ -216,12 +216,12 @@ func (c *comparison) restateLine(want, got *documents.Line) {
 		got.PriceUnit = want.PriceUnit
 	}
 	// The readers move a single lot without a quantity to the fields of its line.
-	if rest := *cmp.Or(got.Detail, &documents.LineDetail{}); want.Detail != nil && len(want.Detail.Batches) == 1 && rest.Batches == nil {
-		b := documents.Batch{Number: got.Batch, BestBefore: got.BestBefore, Expiry: rest.Expiry}
+	if rest := *cmp.Or(got.Detail, &model.LineDetail{}); want.Detail != nil && len(want.Detail.Batches) == 1 && rest.Batches == nil {
+		b := model.Batch{Number: got.Batch, BestBefore: got.BestBefore, Expiry: rest.Expiry}
 		if len(want.Detail.Serials) == 0 {
 			b.Serials, rest.Serials = rest.Serials, nil
 		}
-		rest.Batches, got.Detail = []documents.Batch{b}, &rest
+		rest.Batches, got.Detail = []model.Batch{b}, &rest
 	}
 }
 
@@ -232,7 +232,7 @@ func (c *comparison) restateParties() {
 	got.Parties, got.References = slices.Clone(got.Parties), slices.Clip(got.References)
 	for i := range got.Parties {
 		g := &got.Parties[i]
-		at := slices.IndexFunc(want.Parties, func(p documents.Party) bool { return p.Role == g.Role && p.ID.Value == g.ID.Value })
+		at := slices.IndexFunc(want.Parties, func(p model.Party) bool { return p.Role == g.Role && p.ID.Value == g.ID.Value })
 		if at < 0 {
 			continue
 		}
@@ -240,11 +240,11 @@ func (c *comparison) restateParties() {
 		if e := cmp.Or(w.Endpoint, g.Endpoint); e.Value == g.ID.Value && e.Scheme == g.ID.Scheme {
 			g.Endpoint = w.Endpoint
 		}
-		if c.standard != documents.FormatUBL {
+		if c.standard != model.FormatUBL {
 			continue
 		}
-		g.References = slices.DeleteFunc(slices.Clone(g.References), func(r documents.Reference) bool {
-			equal := func(o documents.Reference) bool { return o.Role == r.Role && o.Number == r.Number }
+		g.References = slices.DeleteFunc(slices.Clone(g.References), func(r model.Reference) bool {
+			equal := func(o model.Reference) bool { return o.Role == r.Role && o.Number == r.Number }
 			inHeader := slices.ContainsFunc(want.References, equal)
 			if inHeader {
 				got.References = append(got.References, r)
@@ -258,8 +258,8 @@ func (c *comparison) restateParties() {
 // lost if it equals the calculated one.
 func (c *comparison) restateTotals() {
 	got := c.read
-	var adjustments []documents.AllowanceCharge
-	var taxes []documents.Tax
+	var adjustments []model.AllowanceCharge
+	var taxes []model.Tax
 	if v := got.Detail.Invoice; v != nil {
 		adjustments, taxes = v.AllowanceCharges, v.Taxes
 	} else if v := got.Detail.Order; v != nil {
@@ -281,7 +281,7 @@ func (c *comparison) restateTotals() {
 	}
 	w, g := &c.doc.Totals, &got.Totals
 	for _, total := range []struct {
-		want, got  *documents.Number
+		want, got  *model.Number
 		calculated decimal.Decimal
 	}{
 		{&w.Lines, &g.Lines, lines}, {&w.Allowances, &g.Allowances, allowances}, {&w.Charges, &g.Charges, charges},
@@ -290,7 +290,7 @@ func (c *comparison) restateTotals() {
 		{&w.Prepaid, &g.Prepaid, decimal.Zero}, {&w.Rounding, &g.Rounding, decimal.Zero},
 	} {
 		if total.want.Valid() && !total.got.Valid() {
-			*total.got = documents.NumberOf(total.calculated)
+			*total.got = model.NumberOf(total.calculated)
 		}
 	}
 }

@@ -13,8 +13,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // provenance lists the fields that describe the message a document was received in. Only they may be left out silently.
@@ -25,7 +25,7 @@ var provenance = []string{
 // leafPaths returns the path of every string and number in t, as the Go names of the fields.
 func leafPaths(t reflect.Type, prefix []string) (paths [][]string) {
 	switch {
-	case t.Kind() == reflect.String || t == reflect.TypeFor[documents.Number]():
+	case t.Kind() == reflect.String || t == reflect.TypeFor[model.Number]():
 		return [][]string{prefix}
 	case t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice:
 		return leafPaths(t.Elem(), prefix)
@@ -59,13 +59,13 @@ func plant(v reflect.Value, path []string) string {
 		v.SetString("QJ")
 		return "QJ"
 	}
-	v.Set(reflect.ValueOf(documents.NumberOf(decimal.New(737, 0))))
+	v.Set(reflect.ValueOf(model.NumberOf(decimal.New(737, 0))))
 	return "737"
 }
 
 // The test covers the fields that are added to the model later, too.
 func TestEveryFieldIsWrittenOrRejected(t *testing.T) {
-	paths := leafPaths(reflect.TypeFor[documents.Document](), nil)
+	paths := leafPaths(reflect.TypeFor[model.Document](), nil)
 	for _, format := range []string{d96a, x5010, peppol} {
 		for _, class := range classesOf(format) {
 			t.Run(format+"/"+class, func(t *testing.T) {
@@ -73,10 +73,10 @@ func TestEveryFieldIsWrittenOrRejected(t *testing.T) {
 				input, written := example(t, class+".json"), 0
 				for _, path := range paths {
 					// Only a despatch advice has packages, and the parties of lines and packages are like any others.
-					if path[0] == "Packages" && class != documents.ClassDespatch || slices.Index(path, "Parties") > 1 && len(path) > 4 {
+					if path[0] == "Packages" && class != model.ClassDespatch || slices.Index(path, "Parties") > 1 && len(path) > 4 {
 						continue
 					}
-					var d documents.Document
+					var d model.Document
 					if err := json.Unmarshal(input, &d); err != nil {
 						t.Fatal(err)
 					}

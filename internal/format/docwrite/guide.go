@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/doc/rule"
 	"github.com/edigw/edigw/internal/format/draft"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/segments"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // selectGuide finds the partner's guide for the document, and adopts its version.
@@ -25,7 +25,7 @@ func (j *job) selectGuide(to Target) {
 	j.guide, j.style = g, segments.Style{Roles: g.Roles, Qualifiers: g.Qualifiers}
 	switch t := g.Type(); {
 	case g.Version == "":
-	case j.standard == documents.FormatX12 && t.Release >= "004010":
+	case j.standard == model.FormatX12 && t.Release >= "004010":
 		if j.title, j.version, j.release = "X12 "+t.Release, g.Version, "004010"; t.Release >= "005010" {
 			j.release = "005010"
 		}
@@ -37,7 +37,7 @@ func (j *job) selectGuide(to Target) {
 }
 
 // shipToRole returns the role in which the partner reads a party that is given as delivery or ship_to.
-func (j *job) shipToRole(p *documents.Party) string {
+func (j *job) shipToRole(p *model.Party) string {
 	if p.Qualifier == "" && slices.ContainsFunc(j.style.Qualifiers[roles.Parties], func(e roles.Entry) bool { return e.Role == p.Role }) {
 		return p.Role
 	}
@@ -49,13 +49,13 @@ func (j *job) shipToRole(p *documents.Party) string {
 
 // complete writes the guide's values into a message that has been verified, and reads it back again. The guide may add
 // to what the partner reads, but every value of the input must be as it was.
-func (j *job) complete(composed *draft.Message, before *documents.Document) (*Message, error) {
+func (j *job) complete(composed *draft.Message, before *model.Document) (*Message, error) {
 	tables, name, err := j.tables(true)
 	if err != nil {
 		return nil, err
 	}
 	syntax := "edifact"
-	if j.standard == documents.FormatX12 {
+	if j.standard == model.FormatX12 {
 		syntax = "x12"
 	}
 	j.guide.Complete(composed, before, tables.Items(syntax, &composed.Type, name))
@@ -128,11 +128,11 @@ func (m *Message) sourceOf(f guide.Finding) (source any, below string) {
 		source = composed.Segments[at].Source
 	}
 	switch field := fieldsByTag[f.Missing]; source.(type) {
-	case *documents.Line:
+	case *model.Line:
 		return source, field.line
-	case *documents.Package:
+	case *model.Package:
 		return source, field.pack
-	case *documents.Party:
+	case *model.Party:
 		return source, field.party
 	default:
 		return nil, field.document

@@ -5,8 +5,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // partSum adds up the lots or schedules of a line.
@@ -16,7 +16,7 @@ type partSum struct {
 	open bool // a part has no quantity, or another unit than the line
 }
 
-func (s *partSum) add(l *documents.Line, quantity documents.Number, unit string) {
+func (s *partSum) add(l *model.Line, quantity model.Number, unit string) {
 	s.n++
 	if !quantity.Valid() || unit != "" && cmp.Or(synonyms[unit], unit) != cmp.Or(synonyms[l.Unit], l.Unit) {
 		s.open = true
@@ -25,13 +25,13 @@ func (s *partSum) add(l *documents.Line, quantity documents.Number, unit string)
 	s.sum = s.sum.Add(quantity.Decimal())
 }
 
-func (s *partSum) fits(l *documents.Line) bool {
+func (s *partSum) fits(l *model.Line) bool {
 	order := s.sum.Abs().Cmp(l.Quantity.Decimal().Abs())
 	return s.n == 0 || order == 0 || order < 0 && s.open
 }
 
 // checkParts rejects lots and schedules that contradict the quantity of their line.
-func (j *job) checkParts(l *documents.Line) {
+func (j *job) checkParts(l *model.Line) {
 	if l.Detail == nil || !l.Quantity.Valid() {
 		return
 	}

@@ -15,8 +15,8 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // StAEDI and pydifact must parse the examples and random documents and find their text unchanged, and phive must accept
@@ -95,7 +95,7 @@ func inUNOC(t *testing.T, content []byte) []byte {
 
 // textOf returns values of a document that the message must have as whole elements.
 func textOf(t *testing.T, input []byte, format string) []string {
-	var d documents.Document
+	var d model.Document
 	if err := json.Unmarshal(input, &d); err != nil {
 		t.Fatal(err)
 	}

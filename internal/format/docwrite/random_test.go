@@ -8,7 +8,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // generator makes random documents that a format can carry.
@@ -25,9 +25,9 @@ func newGenerator(format string, seed uint64) *generator {
 // classesOf returns the document classes that can be written in a format.
 func classesOf(format string) []string {
 	if format == "peppol-ubl" {
-		return []string{documents.ClassInvoice}
+		return []string{model.ClassInvoice}
 	}
-	return []string{documents.ClassOrder, documents.ClassInvoice, documents.ClassDespatch}
+	return []string{model.ClassOrder, model.ClassInvoice, model.ClassDespatch}
 }
 
 // latin1 has letters and the usual delimiters of EDIFACT, X12 and XML.
@@ -55,9 +55,9 @@ func (g *generator) day(year int) string {
 }
 
 // number returns a positive number below limit with the given decimal places.
-func (g *generator) number(limit int, places int32) documents.Number {
+func (g *generator) number(limit int, places int32) model.Number {
 	units := decimal.NewFromInt(int64(limit)).Shift(places).IntPart()
-	return documents.NumberOf(decimal.New(1+g.Int64N(units-1), -places))
+	return model.NumberOf(decimal.New(1+g.Int64N(units-1), -places))
 }
 
 // gs1 returns a GS1 key of n digits, including its check digit.
@@ -72,46 +72,46 @@ func (g *generator) gs1(n int) string {
 	return string(digits) + strconv.Itoa((10-sum%10)%10)
 }
 
-func (g *generator) party(role string) documents.Party {
-	p := documents.Party{
-		Role: role, ID: documents.Identifier{Value: g.gs1(13), Scheme: "0088"}, Name: g.text(35),
+func (g *generator) party(role string) model.Party {
+	p := model.Party{
+		Role: role, ID: model.Identifier{Value: g.gs1(13), Scheme: "0088"}, Name: g.text(35),
 		Street: []string{g.text(35), g.text(35)}[:1+g.IntN(2)], City: g.text(30), Postcode: strconv.Itoa(1000 + g.IntN(9000)),
 		Country: g.oneOf("AT", "FR", "PL"),
 	}
 	if role == "supplier" || role == "buyer" {
 		p.TaxID = p.Country + strconv.Itoa(10_000_000+g.IntN(80_000_000))
-		p.Contacts = []documents.Contact{{Name: g.text(35), Phone: "+43 1 555", Email: g.maybe("edi@example.com")}}[:g.IntN(2)]
+		p.Contacts = []model.Contact{{Name: g.text(35), Phone: "+43 1 555", Email: g.maybe("edi@example.com")}}[:g.IntN(2)]
 	}
 	return p
 }
 
-func (g *generator) document(class string) *documents.Document {
-	d := &documents.Document{Class: class, Number: g.text(22), IssueDate: g.day(2025)}
+func (g *generator) document(class string) *model.Document {
+	d := &model.Document{Class: class, Number: g.text(22), IssueDate: g.day(2025)}
 	delivery := "delivery"
 	if g.x12 {
 		delivery = "ship_to"
 	}
-	d.Detail.Parties = []documents.Party{g.party("supplier"), g.party("buyer"), g.party(delivery)}[:2+g.IntN(2)]
-	d.Detail.References = []documents.Reference{{Role: "contract", Number: g.text(30)}}[:g.IntN(2)]
-	if class != documents.ClassDespatch {
+	d.Detail.Parties = []model.Party{g.party("supplier"), g.party("buyer"), g.party(delivery)}[:2+g.IntN(2)]
+	d.Detail.References = []model.Reference{{Role: "contract", Number: g.text(30)}}[:g.IntN(2)]
+	if class != model.ClassDespatch {
 		d.Currency = g.oneOf("EUR", "USD")
 		longest := 350
 		if g.x12 {
 			longest = 80
 		}
-		d.Detail.Texts = []documents.Text{{Role: "note", Text: g.text(longest)}}[:g.IntN(2)]
+		d.Detail.Texts = []model.Text{{Role: "note", Text: g.text(longest)}}[:g.IntN(2)]
 	}
 	for i := range 1 + g.IntN(6) {
-		d.Lines = append(d.Lines, documents.Line{
+		d.Lines = append(d.Lines, model.Line{
 			No: strconv.Itoa(10 * (i + 1)), GTIN: g.gs1(12 + g.IntN(3)), SupplierItem: g.maybe(g.text(35)), BuyerItem: g.maybe(g.text(35)),
 			Description: g.text(70), Quantity: g.number(500, g.Int32N(4)), Unit: g.oneOf("EA", "KGM", "LTR", "MTR"),
-			Detail: &documents.LineDetail{},
+			Detail: &model.LineDetail{},
 		})
 	}
 	switch class {
-	case documents.ClassOrder:
+	case model.ClassOrder:
 		g.order(d)
-	case documents.ClassInvoice:
+	case model.ClassInvoice:
 		g.invoice(d)
 	default:
 		g.despatch(d)
@@ -119,9 +119,9 @@ func (g *generator) document(class string) *documents.Document {
 	return d
 }
 
-func (g *generator) order(d *documents.Document) {
+func (g *generator) order(d *model.Document) {
 	d.TypeCode, d.OrderReference = g.oneOf("220", "224"), d.Number
-	d.Detail.Order = &documents.Order{RequestedDelivery: g.maybe(g.day(2026)), AllowanceCharges: g.adjustments()}
+	d.Detail.Order = &model.Order{RequestedDelivery: g.maybe(g.day(2026)), AllowanceCharges: g.adjustments()}
 	for i := range d.Lines {
 		l := &d.Lines[i]
 		if g.chance() {
@@ -129,38 +129,38 @@ func (g *generator) order(d *documents.Document) {
 		}
 		located := g.chance()
 		for range g.IntN(3) {
-			s := documents.Schedule{Quantity: g.number(100, 0), Unit: l.Unit}
+			s := model.Schedule{Quantity: g.number(100, 0), Unit: l.Unit}
 			if located {
-				s.Location = documents.Identifier{Value: g.gs1(13), Scheme: "0088"}
+				s.Location = model.Identifier{Value: g.gs1(13), Scheme: "0088"}
 			} else {
-				s.Dates = []documents.Date{{Role: "requested_delivery", Value: g.day(2026)}}
+				s.Dates = []model.Date{{Role: "requested_delivery", Value: g.day(2026)}}
 			}
 			l.Quantity, l.Detail.Schedules = withPart(l, len(l.Detail.Schedules), s.Quantity), append(l.Detail.Schedules, s)
 		}
 	}
 }
 
-func (g *generator) adjustments() (list []documents.AllowanceCharge) {
+func (g *generator) adjustments() (list []model.AllowanceCharge) {
 	if g.chance() {
-		list = append(list, documents.AllowanceCharge{Code: "95", Reason: g.text(70), Amount: g.number(1, 2)})
+		list = append(list, model.AllowanceCharge{Code: "95", Reason: g.text(70), Amount: g.number(1, 2)})
 	}
 	if g.chance() {
-		list = append(list, documents.AllowanceCharge{Charge: true, Code: "FC", Reason: g.maybe(g.text(70)), Amount: g.number(50, 2)})
+		list = append(list, model.AllowanceCharge{Charge: true, Code: "FC", Reason: g.maybe(g.text(70)), Amount: g.number(50, 2)})
 	}
 	return list
 }
 
-func signed(a documents.AllowanceCharge) decimal.Decimal {
+func signed(a model.AllowanceCharge) decimal.Decimal {
 	if a.Charge {
 		return a.Amount.Decimal()
 	}
 	return a.Amount.Decimal().Neg()
 }
 
-func (g *generator) invoice(d *documents.Document) {
-	number := documents.NumberOf
+func (g *generator) invoice(d *model.Document) {
+	number := model.NumberOf
 	d.TypeCode, d.DueDate, d.OrderReference = g.oneOf("380", "381"), g.day(2026), g.text(22)
-	v := &documents.Invoice{AllowanceCharges: g.adjustments()}
+	v := &model.Invoice{AllowanceCharges: g.adjustments()}
 	d.Detail.Invoice = v
 	rates := []decimal.Decimal{decimal.New(20, 0), decimal.New(55, -1)}
 	var bases [2]decimal.Decimal
@@ -193,7 +193,7 @@ func (g *generator) invoice(d *documents.Document) {
 	}
 	for i, basis := range bases {
 		if amount := basis.Mul(rates[i]).Shift(-2).Round(2); !basis.IsZero() {
-			v.Taxes = append(v.Taxes, documents.Tax{Type: "VAT", Category: "S", Rate: number(rates[i]), Basis: number(basis), Amount: number(amount)})
+			v.Taxes = append(v.Taxes, model.Tax{Type: "VAT", Category: "S", Rate: number(rates[i]), Basis: number(basis), Amount: number(amount)})
 			tax = tax.Add(amount)
 		}
 	}
@@ -202,11 +202,11 @@ func (g *generator) invoice(d *documents.Document) {
 	t.TaxInclusive, t.Payable = number(net.Add(tax)), number(net.Add(tax))
 }
 
-func (g *generator) despatch(d *documents.Document) {
+func (g *generator) despatch(d *model.Document) {
 	d.TypeCode, d.OrderReference = "351", g.text(22)
-	d.Detail.Despatch = &documents.Despatch{DespatchDate: d.IssueDate, EstimatedDelivery: g.maybe(g.day(2026))}
+	d.Detail.Despatch = &model.Despatch{DespatchDate: d.IssueDate, EstimatedDelivery: g.maybe(g.day(2026))}
 	for i := range g.IntN(6) {
-		p := documents.Package{Parent: g.IntN(i + 1), Type: g.oneOf("PX", "CT"), SSCC: g.gs1(18), Quantity: documents.NumberOf(decimal.New(1, 0))}
+		p := model.Package{Parent: g.IntN(i + 1), Type: g.oneOf("PX", "CT"), SSCC: g.gs1(18), Quantity: model.NumberOf(decimal.New(1, 0))}
 		if g.chance() {
 			p.GrossWeight, p.WeightUnit = g.number(900, 1), "KGM"
 		}
@@ -222,7 +222,7 @@ func (g *generator) despatch(d *documents.Document) {
 			continue
 		}
 		for range g.IntN(4) {
-			b := documents.Batch{Number: g.text(20), Quantity: g.number(100, 0), Unit: l.Unit, Expiry: g.maybe(g.day(2028))}
+			b := model.Batch{Number: g.text(20), Quantity: g.number(100, 0), Unit: l.Unit, Expiry: g.maybe(g.day(2028))}
 			if !g.x12 {
 				b.BestBefore = g.maybe(g.day(2027))
 			}
@@ -232,9 +232,9 @@ func (g *generator) despatch(d *documents.Document) {
 }
 
 // withPart returns the quantity of a line that has n lots or schedules and gets another.
-func withPart(l *documents.Line, n int, part documents.Number) documents.Number {
+func withPart(l *model.Line, n int, part model.Number) model.Number {
 	if n == 0 {
 		return part
 	}
-	return documents.NumberOf(l.Quantity.Decimal().Add(part.Decimal()))
+	return model.NumberOf(l.Quantity.Decimal().Add(part.Decimal()))
 }

@@ -13,9 +13,10 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/readers"
 )
 
 // The documents are read and compared here without the code that Write uses to check itself.
@@ -71,7 +72,7 @@ func envelop(m *docwrite.Message) []byte {
 }
 
 // receive reads the documents of an interchange as the gateway does. None may have an error.
-func receive(t testing.TB, content []byte) (list []*documents.Document) {
+func receive(t testing.TB, content []byte) (list []*model.Document) {
 	t.Helper()
 	all := formats.All(nil)
 	f, payload := all[slices.IndexFunc(all, func(f gateway.Format) bool { return f.Leads(content) })], edi.Bytes(content)
@@ -80,7 +81,7 @@ func receive(t testing.TB, content []byte) (list []*documents.Document) {
 		t.Fatal(err)
 	}
 	err = f.Scan(payload, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
-		d, findings := documents.Map(ic, i, b, nil)
+		d, findings := readers.Map(ic, i, b, nil)
 		if d == nil || edi.Worst(ic.MessageErrors[i]) >= edi.SeverityError {
 			return fmt.Errorf("rejected: %v %v", ic.MessageErrors[i], findings)
 		}
@@ -95,16 +96,16 @@ func receive(t testing.TB, content []byte) (list []*documents.Document) {
 
 // facts lists every value that the generator sets, in a form that does not depend on the order of lists. An X12 invoice
 // states neither line amounts nor subtotals.
-func facts(d *documents.Document, x12 bool) (list []string) {
+func facts(d *model.Document, x12 bool) (list []string) {
 	add := func(name string, values ...any) {
 		for i, v := range values {
-			if n, ok := v.(documents.Number); ok && n.Valid() {
+			if n, ok := v.(model.Number); ok && n.Valid() {
 				values[i] = n.Decimal().String()
 			}
 		}
 		list = append(list, fmt.Sprintf("%s %q", name, values))
 	}
-	adjustments := func(owner string, all []documents.AllowanceCharge) {
+	adjustments := func(owner string, all []model.AllowanceCharge) {
 		for _, a := range all {
 			add(owner+" adjustment", fmt.Sprint(a.Charge), a.Code, a.Reason, a.Amount, a.TaxCategory, a.TaxRate)
 		}
@@ -155,7 +156,7 @@ func facts(d *documents.Document, x12 bool) (list []string) {
 		}
 	}
 	for _, l := range d.Lines {
-		name, rest := "line "+l.No, stdcmp.Or(l.Detail, &documents.LineDetail{})
+		name, rest := "line "+l.No, stdcmp.Or(l.Detail, &model.LineDetail{})
 		add(name, l.GTIN, l.SupplierItem, l.BuyerItem, l.Description, l.Quantity, l.Unit, l.Price, l.PriceBasis, l.TaxCategory,
 			l.TaxRate, stdcmp.Or(l.OrderReference, d.OrderReference), l.OrderLine, label(l.Package), rest.Serials)
 		if !x12 {

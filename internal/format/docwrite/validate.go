@@ -12,7 +12,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // validate checks what must hold before a message can be composed: required fields, the form of dates and codes, and
@@ -27,8 +26,8 @@ func (j *job) validate() {
 		case ignored[n.key] || strings.HasPrefix(n.key, "Finding.") || strings.HasPrefix(n.key, "Unmapped."):
 		case n.value.Kind() == reflect.String && n.value.Len() > 0:
 			j.validateText(n.key, n.pointer().(*string))
-		case n.value.Type() == reflect.TypeFor[documents.Date]():
-			if d := n.pointer().(*documents.Date); d.Value == "" {
+		case n.value.Type() == reflect.TypeFor[model.Date]():
+			if d := n.pointer().(*model.Date); d.Value == "" {
 				j.report(&d.Value, draft.Missing, "the date has no value; give it as CCYY-MM-DD")
 			}
 		}
@@ -45,18 +44,18 @@ func (j *job) requireFields() {
 	require(d.Class != "", &d.Class, `use "order", "invoice" or "despatch"`)
 	require(strings.TrimSpace(d.Number) != "", &d.Number, "give the number of the document")
 	require(d.IssueDate != "", &d.IssueDate, "give the date as CCYY-MM-DD")
-	if j.standard == documents.FormatUBL {
+	if j.standard == model.FormatUBL {
 		j.requireForUBL()
 	}
-	cancellation := d.Revision() == documents.RevisionCancel
-	summary := d.TypeCode == "393" && j.standard == documents.FormatEDIFACT // in EANCOM, a list that totals other invoices
+	cancellation := d.Revision() == model.RevisionCancel
+	summary := d.TypeCode == "393" && j.standard == model.FormatEDIFACT // in EANCOM, a list that totals other invoices
 	require(len(d.Lines) > 0 || cancellation || summary, &d.Lines, "give at least one line")
-	if j.standard == documents.FormatEDIFACT {
-		require(d.Supplier != documents.Name{} || j.hasParty("supplier"), &d.Supplier, "give its id or name")
-		require(d.Buyer != documents.Name{} || j.hasParty("buyer"), &d.Buyer, "give its id or name")
+	if j.standard == model.FormatEDIFACT {
+		require(d.Supplier != model.Name{} || j.hasParty("supplier"), &d.Supplier, "give its id or name")
+		require(d.Buyer != model.Name{} || j.hasParty("buyer"), &d.Buyer, "give its id or name")
 	}
-	if d.Class == documents.ClassInvoice {
-		require(d.Currency != "" || j.standard == documents.FormatX12, &d.Currency, "give an ISO 4217 code, such as EUR")
+	if d.Class == model.ClassInvoice {
+		require(d.Currency != "" || j.standard == model.FormatX12, &d.Currency, "give an ISO 4217 code, such as EUR")
 		require(d.Totals.Payable.Valid() || d.Totals.TaxInclusive.Valid(), &d.Totals.Payable, "give the amount due")
 	}
 	for i := range d.Lines {
@@ -64,20 +63,20 @@ func (j *job) requireFields() {
 		require(l.Quantity.Valid(), &l.Quantity, "give the quantity")
 		require(l.GTIN+l.SupplierItem+l.BuyerItem+l.Description != "" || l.Detail != nil && len(l.Detail.Items) > 0,
 			&l.GTIN, "identify the item by gtin, supplier_item, buyer_item or description")
-		require(l.Unit != "" || j.standard == documents.FormatEDIFACT, &l.Unit, "give the unit of the quantity, such as EA")
-		if d.Class == documents.ClassInvoice {
-			require(l.Price.Valid() || l.NetAmount.Valid() && j.standard == documents.FormatEDIFACT, &l.Price, "give the net price")
+		require(l.Unit != "" || j.standard == model.FormatEDIFACT, &l.Unit, "give the unit of the quantity, such as EA")
+		if d.Class == model.ClassInvoice {
+			require(l.Price.Valid() || l.NetAmount.Valid() && j.standard == model.FormatEDIFACT, &l.Price, "give the net price")
 		}
 	}
 }
 
 func (j *job) hasParty(role string) bool {
-	return slices.ContainsFunc(j.doc.Detail.Parties, func(p documents.Party) bool { return p.Role == role || j.standsIn(&p, role) })
+	return slices.ContainsFunc(j.doc.Detail.Parties, func(p model.Party) bool { return p.Role == role || j.standsIn(&p, role) })
 }
 
 func (j *job) requireForUBL() {
 	d := j.doc
-	if d.Class != "" && d.Class != documents.ClassInvoice {
+	if d.Class != "" && d.Class != model.ClassInvoice {
 		j.report(&d.Class, draft.NoPlace, "only invoices and credit notes can be written as Peppol UBL; send the document as XML")
 	}
 	if strings.Trim(d.TypeCode, "0123456789") != "" {
@@ -86,14 +85,14 @@ func (j *job) requireForUBL() {
 	if d.Test {
 		j.report(&d.Test, draft.NoPlace, "UBL has no test indicator; remove the field, and send to a test partner")
 	}
-	if d.Revision() != documents.RevisionOriginal {
+	if d.Revision() != model.RevisionOriginal {
 		j.report(&d.Function, draft.NoPlace, "Peppol has only original documents; send a credit note to correct an invoice")
 	}
 }
 
 // checkHandWrittenParty rejects a mistyped GLN or country in an EANCOM message. A received document is passed on as it was.
-func (j *job) checkHandWrittenParty(p *documents.Party) {
-	if j.doc.MessageType != "" || j.standard != documents.FormatEDIFACT {
+func (j *job) checkHandWrittenParty(p *model.Party) {
+	if j.doc.MessageType != "" || j.standard != model.FormatEDIFACT {
 		return
 	}
 	if id := p.ID; len(id.Value) == 13 && model.IsDigits(id.Value) && !model.ValidGTIN(id.Value) && (id.Scheme == "" || id.Scheme == "0088") {
@@ -107,7 +106,7 @@ func (j *job) checkHandWrittenParty(p *documents.Party) {
 // checkHandWrittenUnit rejects an unknown unit in an EANCOM message, unless the partner has a guide, which can have
 // codes of its own.
 func (j *job) checkHandWrittenUnit(unit *string) {
-	if j.doc.MessageType == "" && j.standard == documents.FormatEDIFACT && j.guide == nil && *unit != "" &&
+	if j.doc.MessageType == "" && j.standard == model.FormatEDIFACT && j.guide == nil && *unit != "" &&
 		!codelist.Units.Has(*unit) && !codelist.Units.Has("X"+*unit) && !otherUnits[*unit] {
 		j.report(unit, draft.Invalid, "%s is not a unit of UN/ECE Recommendation 20 or 21; use a code such as PCE or KGM, or "+
 			"give the partner a guide that permits it", quote(*unit))
@@ -143,13 +142,13 @@ func (j *job) validateText(key string, field *string) {
 			"or put the number in supplier_item or buyer_item", quote(text))
 	case key == "Document.Currency" && !currencyCode.MatchString(text):
 		j.report(field, draft.Invalid, "%s is not a currency code; use ISO 4217, such as EUR", quote(text))
-	case key == "Party.Country" && j.standard != documents.FormatX12 && !countryCode.MatchString(text):
+	case key == "Party.Country" && j.standard != model.FormatX12 && !countryCode.MatchString(text):
 		j.report(field, draft.Invalid, "%s is not a country code; use two letters of ISO 3166-1, such as DE", quote(text))
 	case strings.Trim(text, " ") != text:
 		j.report(field, draft.Character, "the value begins or ends with a space, which %s treats as padding; remove it", j.title)
 	}
 	for _, r := range text {
-		if unicode.IsControl(r) && (r != '\n' || j.standard != documents.FormatUBL) || r == utf8.RuneError || r == 0xFFFE || r == 0xFFFF {
+		if unicode.IsControl(r) && (r != '\n' || j.standard != model.FormatUBL) || r == utf8.RuneError || r == 0xFFFE || r == 0xFFFF {
 			j.report(field, draft.Character, "%s cannot carry the character %U; remove it", j.title, r)
 			return
 		}

@@ -14,9 +14,11 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/x12"
 )
 
@@ -53,7 +55,7 @@ func (j *job) tables(own bool) (tables *structure.Tables, name string, err error
 
 // verify reads a written interchange or XML document as the partner would, and reports whatever is invalid in it or
 // differs from the input. It returns the document that it read, or nil if it reported why there is none.
-func (j *job) verify(content []byte, composed *draft.Message) (*documents.Document, error) {
+func (j *job) verify(content []byte, composed *draft.Message) (*model.Document, error) {
 	read, violations, findings, err := j.read(content)
 	if err != nil {
 		return nil, fmt.Errorf("read the message back: %w", err)
@@ -80,16 +82,16 @@ func (j *job) verify(content []byte, composed *draft.Message) (*documents.Docume
 }
 
 // read returns the only document in content, its violations of the syntax and the directory, and the mapper's findings.
-func (j *job) read(content []byte) (d *documents.Document, violations, findings []*edi.Error, err error) {
+func (j *job) read(content []byte) (d *model.Document, violations, findings []*edi.Error, err error) {
 	tables, name, err := j.tables(j.completed)
 	if err != nil {
 		return nil, nil, nil, err
 	}
 	split, scan := edifact.Reader{}.Split, edifact.Reader{}.Scan
 	switch j.standard {
-	case documents.FormatX12:
+	case model.FormatX12:
 		split, scan = x12.Reader{}.Split, x12.Reader{}.Scan
-	case documents.FormatUBL:
+	case model.FormatUBL:
 		scan, split = xmldoc.Scan, func(p *edi.Payload, from int64) (*edi.Interchange, error) {
 			return xmldoc.Split(p, from, func() (*edi.Interchange, error) { return nil, errors.New("the output is not XML") })
 		}
@@ -103,7 +105,7 @@ func (j *job) read(content []byte) (d *documents.Document, violations, findings 
 		if b.XML == nil {
 			violations = tables.Check(ic, i, b, edi.SeverityError, name)
 		}
-		d, findings = documents.Map(ic, i, b, &documents.Reading{Roles: j.style.Roles})
+		d, findings = readers.Map(ic, i, b, &mapping.Reading{Roles: j.style.Roles})
 		return nil
 	})
 	for _, e := range slices.Concat(ic.Errors, ic.MessageErrors[0]) {
@@ -170,7 +172,7 @@ func (j *job) sourceOfElement(path string) any {
 	d, v, name, i := j.doc, j.doc.Detail.Invoice, steps[1], index(steps[2])
 	role := map[string]string{"AccountingSupplierParty": "supplier", "AccountingCustomerParty": "buyer", "PayeeParty": "payee",
 		"TaxRepresentativeParty": "tax_representative", "Delivery": "delivery"}[name]
-	party := slices.IndexFunc(d.Detail.Parties, func(p documents.Party) bool { return p.Role == role })
+	party := slices.IndexFunc(d.Detail.Parties, func(p model.Party) bool { return p.Role == role })
 	switch {
 	case role != "" && party >= 0 && strings.HasSuffix(path, "/EndpointID") && d.Detail.Parties[party].Endpoint.Value != "":
 		return &d.Detail.Parties[party].Endpoint

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // path locates a value in the JSON document. A nil path is the document itself.
@@ -55,7 +55,7 @@ func fieldsOf(t reflect.Type) []field {
 	return list
 }
 
-var numberType = reflect.TypeFor[documents.Number]()
+var numberType = reflect.TypeFor[model.Number]()
 
 // isLeaf reports whether values of the type are handled as a whole.
 func isLeaf(t reflect.Type) bool {
@@ -76,7 +76,7 @@ type node struct {
 func (n node) pointer() any { return n.value.Addr().Interface() }
 
 // walk visits every field and list entry of d, parents first.
-func walk(d *documents.Document, visit func(node)) {
+func walk(d *model.Document, visit func(node)) {
 	walkNode(node{value: reflect.ValueOf(d).Elem()}, visit)
 }
 

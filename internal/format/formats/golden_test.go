@@ -16,9 +16,10 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/notation"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/readers"
 )
 
 var (
@@ -118,8 +119,8 @@ func describeSample(t *testing.T, name string) (lines string) {
 			continue
 		}
 		err := f.Scan(p, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
-			d, findings := documents.Map(ic, i, b, nil)
-			encoded, err := json.Marshal([]any{d, documents.Findings(findings)})
+			d, findings := readers.Map(ic, i, b, nil)
+			encoded, err := json.Marshal([]any{d, model.Findings(findings)})
 			identity := "rejected\t-\t-"
 			if d != nil {
 				identity = fmt.Sprintf("%.8x\t%.8x\t%.8x", d.GuardKey(), d.GuardContent(), d.ContentWithoutNumberAndDate())

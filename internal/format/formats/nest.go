@@ -6,19 +6,19 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/guide"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxNestedSegments bounds the messages that are nested, because a document's detail is always read whole.
 const maxNestedSegments = 20_000
 
 // nester returns the function for gateway.Format.Nest, or nil if there are no tables.
-func nester(tables *structure.Tables) func(*edi.Interchange, int, *edi.Body, gateway.Reading, *documents.Document) error {
+func nester(tables *structure.Tables) func(*edi.Interchange, int, *edi.Body, gateway.Reading, *model.Document) error {
 	if tables == nil {
 		return nil
 	}
-	return func(ic *edi.Interchange, i int, b *edi.Body, o gateway.Reading, d *documents.Document) error {
+	return func(ic *edi.Interchange, i int, b *edi.Body, o gateway.Reading, d *model.Document) error {
 		if b.Len() > maxNestedSegments {
 			return nil
 		}
@@ -34,7 +34,7 @@ func nester(tables *structure.Tables) func(*edi.Interchange, int, *edi.Body, gat
 		if err := json.Unmarshal(d.Segments, &segments); err != nil {
 			return err
 		}
-		d.Detail.Tree = &documents.Group{}
+		d.Detail.Tree = &model.Group{}
 		for at, place := range places {
 			g, tag := groupAt(d.Detail.Tree, place), b.Segments[at].Tag()
 			if g.Segments == nil {
@@ -48,13 +48,13 @@ func nester(tables *structure.Tables) func(*edi.Interchange, int, *edi.Body, gat
 
 // groupAt returns the occurrence of a group to which the next segment belongs: a new one if the segment opens it, and
 // otherwise the latest.
-func groupAt(g *documents.Group, place structure.Place) *documents.Group {
+func groupAt(g *model.Group, place structure.Place) *model.Group {
 	for depth, name := range place.Groups {
 		if g.Groups == nil {
-			g.Groups = map[string][]documents.Group{}
+			g.Groups = map[string][]model.Group{}
 		}
 		if len(g.Groups[name]) == 0 || place.Opens && depth == len(place.Groups)-1 {
-			g.Groups[name] = append(g.Groups[name], documents.Group{})
+			g.Groups[name] = append(g.Groups[name], model.Group{})
 		}
 		g = &g.Groups[name][len(g.Groups[name])-1]
 	}

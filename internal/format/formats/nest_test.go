@@ -8,8 +8,9 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/readers"
 )
 
 func TestGenericMessagesAreNestedByTheirTable(t *testing.T) {
@@ -32,11 +33,11 @@ func TestGenericMessagesAreNestedByTheirTable(t *testing.T) {
 		p := edi.Bytes([]byte("UNB+UNOC:3+A+B+261210:0900+1'UNH+1+" + messageType + ":D:96A:UN'BGM+632+R1'CPS+1'LIN+1'" +
 			"QTY+194:5'QTY+21:6'LIN+2'CPS+2'LIN+3'CNT+2:3'UNT+11+1'UNZ+1+1'"))
 		f, reading := formats.EDIFACT(tables), gateway.Reading{}
-		var d *documents.Document
+		var d *model.Document
 		ic, err := f.Split(p, 0, reading)
 		if err == nil {
 			err = f.Scan(p, ic, reading, func(i int, b *edi.Body) error {
-				d, _ = documents.Map(ic, i, b, nil)
+				d, _ = readers.Map(ic, i, b, nil)
 				return f.Nest(ic, i, b, reading, d)
 			})
 		}

@@ -19,7 +19,6 @@ import (
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
 	"github.com/edigw/edigw/internal/format/xmlmap"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // This file adds an invented XML format, Bills, in the way that CONTRIBUTING.md describes: an entry in msgtype.Types,
@@ -97,7 +96,7 @@ func bills(bodies ...string) string { return billsHead + strings.Join(bodies, ""
 func changedBill(oldNew ...string) string { return strings.NewReplacer(oldNew...).Replace(firstBill) }
 
 // mapAll maps the messages of an XML file with the handlers that a gateway uses.
-func mapAll(t *testing.T, text string) (all []*documents.Document) {
+func mapAll(t *testing.T, text string) (all []*model.Document) {
 	t.Helper()
 	p := edi.Bytes([]byte(text))
 	ic, err := xmldoc.Split(p, 0, nil)
@@ -105,8 +104,8 @@ func mapAll(t *testing.T, text string) (all []*documents.Document) {
 		t.Fatal(err)
 	}
 	err = xmldoc.Scan(p, ic, func(i int, b *edi.Body) error {
-		handlers := documents.Handlers()
-		at := slices.IndexFunc(handlers, func(h documents.Handler) bool { return h.Type == ic.Messages[i].Type.Type })
+		handlers := readers.Handlers()
+		at := slices.IndexFunc(handlers, func(h mapping.Handler) bool { return h.Type == ic.Messages[i].Type.Type })
 		d, findings := handlers[at].Map(ic, i, b, nil)
 		if d == nil {
 			t.Fatalf("rejected: %v", findings)
@@ -120,7 +119,7 @@ func mapAll(t *testing.T, text string) (all []*documents.Document) {
 	return all
 }
 
-func findingsOf(d *documents.Document) (list []string) {
+func findingsOf(d *model.Document) (list []string) {
 	for _, f := range d.Detail.Findings {
 		list = append(list, f.Code+" "+f.Location.Path)
 	}
@@ -145,7 +144,7 @@ func TestNewFormatYieldsEachInvoiceOfAFile(t *testing.T) {
 	if both[0].GuardContent() == alone.GuardContent() || both[0].ContentWithoutNumberAndDate() != alone.ContentWithoutNumberAndDate() {
 		t.Error("the number must count in the content digest, and only there")
 	}
-	if format := documents.FormatOf(alone.MessageType); format != "Bills" || !format.IsXML() {
+	if format := model.FormatOf(alone.MessageType); format != "Bills" || !format.IsXML() {
 		t.Errorf("got format %q, XML: %t", format, format.IsXML())
 	}
 }

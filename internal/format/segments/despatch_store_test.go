@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/segments"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
@@ -30,7 +31,7 @@ func TestStoredShipmentsKeepTheirQuantities(t *testing.T) {
 	t.Cleanup(pool.Close)
 	store := documents.Store{Pool: pool}
 
-	segments.CheckRandomShipments(t, 4, func(t *testing.T, d *documents.Document) *documents.Document {
+	segments.CheckRandomShipments(t, 4, func(t *testing.T, d *model.Document) *model.Document {
 		d.ID = uuid.Must(uuid.NewV7())
 		var b pgx.Batch
 		if err := documents.Queue(&b, "acme", []documents.Row{{Document: d, State: documents.StateLive, Revision: 1}}); err != nil {

@@ -5,15 +5,16 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // BenchmarkReadAndMap measures splitting, scanning and mapping a UBL invoice with 20 lines.
 func BenchmarkReadAndMap(b *testing.B) {
 	p := edi.Bytes(invoic.UBL(1, 20, nil))
-	var handler documents.Handler
-	for _, h := range documents.Handlers() {
+	var handler mapping.Handler
+	for _, h := range readers.Handlers() {
 		if h.Type == edi.UBLInvoice {
 			handler = h
 		}

@@ -21,8 +21,9 @@ import (
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/difference"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // sample returns a file of testdata. Each pair of changes replaces the first occurrence of a text.
@@ -56,7 +57,7 @@ func enveloped(text, instance string) string {
 // reading is the result of splitting, scanning and mapping a payload.
 type reading struct {
 	ic       *edi.Interchange
-	doc      *documents.Document
+	doc      *model.Document
 	findings []*edi.Error
 	side     *compare.Interchange
 }
@@ -75,7 +76,7 @@ func read(t testing.TB, text string) (r reading) {
 	}
 	side := compare.Builder{Envelope: r.ic, Payload: p}
 	err = xmldoc.Scan(p, r.ic, func(i int, b *edi.Body) error {
-		for _, h := range documents.Handlers() {
+		for _, h := range readers.Handlers() {
 			if h.Type == r.ic.Messages[i].Type.Type {
 				r.doc, r.findings = h.Map(r.ic, i, b, nil)
 			}

@@ -10,9 +10,10 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
@@ -39,13 +40,13 @@ func xmlInput(t *testing.T, prefix string, changes ...string) string {
 }
 
 // mapXML maps an XML document. The document is nil if it is rejected.
-func mapXML(t *testing.T, text string) (d *documents.Document, findings []*edi.Error) {
+func mapXML(t *testing.T, text string) (d *model.Document, findings []*edi.Error) {
 	t.Helper()
 	p := edi.Bytes([]byte(text))
 	ic, err := xmldoc.Split(p, 0, func() (*edi.Interchange, error) { return nil, errors.New("not supported") })
 	if err == nil {
 		err = xmldoc.Scan(p, ic, func(i int, b *edi.Body) error {
-			for _, h := range documents.Handlers() {
+			for _, h := range readers.Handlers() {
 				if h.Type == ic.Messages[i].Type.Type {
 					d, findings = h.Map(ic, i, b, nil)
 				}
@@ -74,10 +75,10 @@ func findingCodes(findings []*edi.Error) string {
 func TestXMLValues(t *testing.T) {
 	t.Parallel()
 	const netTerm = `<ram:DueDateDateTime><udt:DateTimeString format="102">20261231</udt:DateTimeString></ram:DueDateDateTime>`
-	type doc = *documents.Document
+	type doc = *model.Document
 	due := func(d doc) any { return d.DueDate }
 	payment := func(d doc) any {
-		i := slices.IndexFunc(d.Detail.References, func(r documents.Reference) bool { return r.Role == "payment" })
+		i := slices.IndexFunc(d.Detail.References, func(r model.Reference) bool { return r.Role == "payment" })
 		return []any{d.Detail.References[i].Number, d.Detail.Parties[0].Accounts[0].Account}
 	}
 	for _, c := range []struct {

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -36,8 +37,8 @@ type placement struct {
 	original     uuid.UUID
 	revision     int // zero for a separate document
 	cancellation bool
-	inherited    []documents.Finding // see inheritedFindings
-	earlier      []documents.Ref     // see EarlierVersions
+	inherited    []model.Finding // see inheritedFindings
+	earlier      []documents.Ref // see EarlierVersions
 }
 
 // apply carries out a decision in memory.
@@ -84,7 +85,7 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 		m.placements = map[uuid.UUID]placement{}
 		m.void = map[uuid.UUID]bool{}
 	}
-	placed := placement{action: d.Action, original: d.Original.ID, cancellation: x.revision() == documents.RevisionCancel}
+	placed := placement{action: d.Action, original: d.Original.ID, cancellation: x.revision() == model.RevisionCancel}
 	if d.Action != posting.Post {
 		placed.revision = len(d.Matched.Documents) + 1
 	}
@@ -97,7 +98,7 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 	ender := d.Ender(&e.Message)
 	for _, old := range d.Ends {
 		end := Ending{Partner: d.Matched.Partner, Old: old, New: ender.ID, Sent: ender.Stamp,
-			Cancel: ender.Facts.Revision == documents.RevisionCancel, Test: x.Test || ender.Facts.Test,
+			Cancel: ender.Facts.Revision == model.RevisionCancel, Test: x.Test || ender.Facts.Test,
 			Number: ender.Facts.Number, Class: x.class().Name}
 		m.Ended = append(m.Ended, end)
 		m.void[old] = true
@@ -221,7 +222,7 @@ func (ck *Check) Complete(r *Interchange, row *documents.Row) ([]*edi.Error, err
 	} else if r.keyedAsGeneric(p.i, p.class()) || row.Document.KeyedByContent() || id.unmapped != 0 {
 		row.Lineage = id.key
 	}
-	if id.moreNumbers || p.revises() || documents.IsCorrectedInvoice(row.Document.TypeCode) {
+	if id.moreNumbers || p.revises() || model.IsCorrectedInvoice(row.Document.TypeCode) {
 		row.Cited = identity.Summarise(row.Document).Cited()
 	}
 	return ck.payableFindings(p, ck.void), nil

@@ -38,11 +38,11 @@ type candidate struct {
 	posted post      // its message, if this transaction posts it
 
 	// If an earlier transaction posted it:
-	keys          [4][32]byte         // the stored keys that may list it
-	rows          int                 // its lines and packages
-	sharedKeys    int                 // the shipment keys by which it was found
-	blocking      []documents.Finding // those of the accounts-payable checks; known only with the whole facts
-	looksLikeList bool                // see model.LooksLikeInvoiceList
+	keys          [4][32]byte     // the stored keys that may list it
+	rows          int             // its lines and packages
+	sharedKeys    int             // the shipment keys by which it was found
+	blocking      []model.Finding // those of the accounts-payable checks; known only with the whole facts
+	looksLikeList bool            // see model.LooksLikeInvoiceList
 	messageID     string
 	messageIndex  int
 	messageSHA256 [32]byte
@@ -158,7 +158,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		c.foreign = !own[groupPartner{d.Partner, group}]
 		if !c.foreign || m.Ruling.replacesHeld() && m.inOrganisation(d.Partner) {
 			profile := d.Profile()
-			// See documents.Profile.FormerKey for the undated key.
+			// See model.Profile.FormerKey for the undated key.
 			c.keys = [...][32]byte{rebuiltKey(d), profile.Key(), profile.UndatedKey(), d.Lineage}
 			for _, key := range c.keys {
 				keys[dedup.GuardRef{Partner: d.Partner, Key: key}] = true
@@ -368,7 +368,7 @@ func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 }
 
 // factsOfDocument returns the whole facts of d, or its summary if it is too large.
-func factsOfDocument(d *documents.Document) *identity.Facts {
+func factsOfDocument(d *model.Document) *identity.Facts {
 	if len(d.Lines)+len(d.Packages) > maxComparedLines {
 		return identity.Summarise(d)
 	}
@@ -392,7 +392,7 @@ func (m *matcher) wholeFacts(p post, summary *identity.Facts) (*identity.Facts, 
 	return f, nil
 }
 
-func (p post) document() (*documents.Document, error) {
+func (p post) document() (*model.Document, error) {
 	if !p.Identities.isEncoded() {
 		return p.Identities.docs[p.i], nil
 	}

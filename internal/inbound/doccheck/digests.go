@@ -13,18 +13,19 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/notation"
 	"github.com/edigw/edigw/internal/doc/posting"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/segments"
 	"github.com/edigw/edigw/partners"
 )
 
 // digests holds the fixed-size values by which the document check knows a message. It is zero for a message that has
 // no document.
 type digests struct {
-	key         [32]byte  // the stored key; see documents.Document.GuardKey
-	content     [32]byte  // documents.Document.GuardContent
-	copy        [32]byte  // documents.Document.ContentWithoutNumberAndDate
+	key         [32]byte  // the stored key; see model.Document.GuardKey
+	content     [32]byte  // model.Document.GuardContent
+	copy        [32]byte  // model.Document.ContentWithoutNumberAndDate
 	values      [32]byte  // notation.Digest; without a number, the content
 	documentKey uuid.UUID // identity.Facts.DocumentKey, unless another document has taken it
 	number      uint64    // the first of numberHashes
@@ -63,7 +64,7 @@ func parseDigests(b []byte) digests {
 }
 
 // identify returns the digests and the summary of d, the document of message i.
-func (o *Origin) identify(i int, b *edi.Body, d *documents.Document) (digests, *identity.Facts) {
+func (o *Origin) identify(i int, b *edi.Body, d *model.Document) (digests, *identity.Facts) {
 	f, owner := identity.Summarise(d), ownerOf(o.Owner)
 	o.setOrigin(f)
 	hashes := numberHashes(f)
@@ -79,13 +80,13 @@ func (o *Origin) identify(i int, b *edi.Body, d *documents.Document) (digests, *
 		values := notation.ContentDigest(notation.HeaderOf(messageType, b), b)
 		id.unmapped = int64(binary.BigEndian.Uint64(values[:]))
 	}
-	mayBeRedated := f.Revision == documents.RevisionCopy || f.Revision == documents.RevisionCancel
-	if f.Class == msgtype.Despatch && f.Format == documents.FormatX12 && !mayBeRedated {
+	mayBeRedated := f.Revision == model.RevisionCopy || f.Revision == model.RevisionCancel
+	if f.Class == msgtype.Despatch && f.Format == model.FormatX12 && !mayBeRedated {
 		header := notation.HeaderOf(messageType, b)
 		id.omitsDate = !header.IdentifiesShipment()
 	}
 	if o.keyedAsGeneric(i, msgtype.ClassOf(d.Class)) && b.XML == nil {
-		if generic, _ := documents.Generic(o.Envelope, i, b); generic != nil {
+		if generic, _ := segments.Generic(o.Envelope, i, b); generic != nil {
 			id.key = generic.GuardKey()
 		}
 	}
@@ -100,7 +101,7 @@ func (o *Origin) keyedAsGeneric(i int, class *msgtype.Class) bool {
 // setOrigin adds what the envelope says to the facts of one of the interchange's documents.
 func (o *Origin) setOrigin(f *identity.Facts) {
 	f.Sender, f.Sent = dedup.SenderOf(o.MessageID), sentOn(f.Format, o.Envelope.Date, o.Received)
-	profile, d := documents.Profile{Number: f.Number}, &o.Envelope.Delimiters
+	profile, d := model.Profile{Number: f.Number}, &o.Envelope.Delimiters
 	if numbers := profile.Numbers(d.Component, d.Repetition); len(numbers) > 1 {
 		f.Cut = numbers[1]
 	}
@@ -108,7 +109,7 @@ func (o *Origin) setOrigin(f *identity.Facts) {
 
 // sentOn returns the day on which a document was sent. stamp begins with the date of its interchange. XML often has no
 // envelope, so the day of receipt serves.
-func sentOn(format documents.Format, stamp string, received time.Time) string {
+func sentOn(format model.Format, stamp string, received time.Time) string {
 	if format.IsXML() || len(stamp) < 8 {
 		return received.UTC().Format(time.DateOnly)
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -33,21 +34,21 @@ type Host interface {
 	// Partners returns all partners.
 	Partners() []*partners.Partner
 	// JudgeAccounts is gateway.Gateway.JudgeAccounts.
-	JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document) (known, decided bool, err error)
+	JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *model.Document) (known, decided bool, err error)
 	// NumberFormer completes a document that an earlier release stored without its number, and returns the stored key
 	// that lists it. For any other document, it returns false.
-	NumberFormer(d *documents.Document) (key [32]byte, ok bool)
+	NumberFormer(d *model.Document) (key [32]byte, ok bool)
 }
 
 // Messages describes the parsed messages of an interchange, by index.
 type Messages interface {
 	DocumentID(i int) uuid.UUID
 	Class(i int) *msgtype.Class
-	Revision(i int) documents.Revision
+	Revision(i int) model.Revision
 	// Waived reports whether the partner's checks reject the message unless it is a duplicate.
 	Waived(i int) bool
 	// ParseAgain returns a document that was not kept in memory.
-	ParseAgain(i int) (*documents.Document, error)
+	ParseAgain(i int) (*model.Document, error)
 	// Comparable returns the message as one side of a comparison.
 	Comparable(i int) (*compare.Interchange, error)
 }

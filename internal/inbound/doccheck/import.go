@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -19,14 +20,14 @@ import (
 
 // DatedKey returns the exact key of a number from a list. f.IssueDate must be a whole date, and f.Issuer is zero if the
 // list names none.
-func DatedKey(f documents.Former) [32]byte {
+func DatedKey(f model.Former) [32]byte {
 	f.TypeCode = "dated " + f.IssueDate + " " + f.TypeCode
 	return f.GuardKey()
 }
 
 // datedProbes returns the exact keys of which one exists if a list has the message's document.
 func (x *message) datedProbes() (keys [][32]byte) {
-	profiles := []documents.Profile{x.profile}
+	profiles := []model.Profile{x.profile}
 	if generic, ok := x.genericProfile(); ok {
 		profiles = append(profiles, generic)
 	}
@@ -35,7 +36,7 @@ func (x *message) datedProbes() (keys [][32]byte) {
 		f := formerOf(&profiles[i])
 		keys = append(keys, DatedKey(f))
 		if fromPartner {
-			f.Issuer = documents.Identifier{}
+			f.Issuer = model.Identifier{}
 			keys = append(keys, DatedKey(f))
 		}
 	}
@@ -83,7 +84,7 @@ func (m *matcher) setImportsAside() error {
 }
 
 // ImportMarkers returns the keys to store with an imported number, so that messages that resemble it are found.
-func ImportMarkers(f documents.Former, issuer string) [][32]byte {
+func ImportMarkers(f model.Former, issuer string) [][32]byte {
 	return identity.ResemblanceKeys(f.Class, f.TypeCode, f.Number, f.IssueDate, f.Test, identity.AnyIssuer, issuer)
 }
 
@@ -102,8 +103,8 @@ func (x *message) importProbes() [][32]byte {
 
 // genericProfile returns the profile that an EDIFACT message would have without its class, because its number may have
 // been imported as that of a generic document.
-func (x *message) genericProfile() (p documents.Profile, ok bool) {
-	if p = x.profile; x.class().Former != msgtype.Generic || p.Format != documents.FormatEDIFACT {
+func (x *message) genericProfile() (p model.Profile, ok bool) {
+	if p = x.profile; x.class().Former != msgtype.Generic || p.Format != model.FormatEDIFACT {
 		return p, false
 	}
 	p.Class, p.TypeCode = msgtype.Generic, strings.TrimSpace(x.Envelope.Messages[x.i].Type.Type+" "+p.TypeCode)
@@ -112,7 +113,7 @@ func (x *message) genericProfile() (p documents.Profile, ok bool) {
 
 // plainProfile returns the message's profile with its number and type as a former gateway most likely listed them.
 // Earlier releases imported no resemblance keys, so this is the only other spelling that finds their numbers.
-func (x *message) plainProfile() (p documents.Profile, differs bool) {
+func (x *message) plainProfile() (p model.Profile, differs bool) {
 	p = x.profile
 	p.Number = documents.NumberForms(p.Number)[0]
 	if x.class().Payable && msgtype.EffectOf(p.TypeCode) == msgtype.Debit {
@@ -122,7 +123,7 @@ func (x *message) plainProfile() (p documents.Profile, differs bool) {
 }
 
 // importedAs returns the keys under which the message may have been imported.
-func (x *message) importedAs() documents.ImportedKeys {
+func (x *message) importedAs() model.ImportedKeys {
 	sender, p := x.Envelope.Sender, &x.profile
 	var aliases []string
 	for _, id := range x.Owner.Identifiers {
@@ -151,7 +152,7 @@ func (x *message) importedAs() documents.ImportedKeys {
 }
 
 // hasListedNumber reports whether a list has the message's type, number and year, for its issuer or without one.
-func (x *message) hasListedNumber(as documents.ImportedKeys, has func(key [32]byte) bool) bool {
+func (x *message) hasListedNumber(as model.ImportedKeys, has func(key [32]byte) bool) bool {
 	lacks := func(key [32]byte) bool { return !has(key) }
 	return has(as.AnyIssuer) || has(x.key) || has(x.profile.Key()) || !slices.ContainsFunc(as.BySender, lacks)
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // A message from a previous gateway's file is never imported under its stored key, which would absorb any content. Its
@@ -17,7 +17,7 @@ import (
 
 // FileKeys returns the keys to import for d, the document of message i. The markers hold a later message with its number.
 // The proof makes the same content a duplicate, so it must be imported only if the message can have been processed.
-func (o *Origin) FileKeys(i int, b *edi.Body, d *documents.Document) (markers [][32]byte, proof [32]byte) {
+func (o *Origin) FileKeys(i int, b *edi.Body, d *model.Document) (markers [][32]byte, proof [32]byte) {
 	id, facts := o.identify(i, b, d)
 	if !facts.Numbered() { // its stored key is derived from its content
 		return nil, id.key
@@ -37,8 +37,8 @@ func (o *Origin) FileKeys(i int, b *edi.Body, d *documents.Document) (markers []
 	return markers, id.contentKey()
 }
 
-func formerOf(p *documents.Profile) documents.Former {
-	return documents.Former{Class: p.Class, TypeCode: p.TypeCode, Number: p.Number, IssueDate: p.IssueDate, Test: p.Test,
+func formerOf(p *model.Profile) model.Former {
+	return model.Former{Class: p.Class, TypeCode: p.TypeCode, Number: p.Number, IssueDate: p.IssueDate, Test: p.Test,
 		Issuer: p.Issuer}
 }
 
@@ -48,13 +48,13 @@ func (d *digests) contentKey() [32]byte {
 }
 
 // correctedKey marks a number that an imported message replaces or cancels.
-func correctedKey(p *documents.Profile, number string) [32]byte {
-	return documents.Former{Class: p.Class, TypeCode: "corrected", Number: number, Test: p.Test}.MarkerKey()
+func correctedKey(p *model.Profile, number string) [32]byte {
+	return model.Former{Class: p.Class, TypeCode: "corrected", Number: number, Test: p.Test}.MarkerKey()
 }
 
 // yearEndKey marks a number from the last quarter of a year. Every other key includes the year of issue, and would miss
 // a copy that is redated into the next year.
-func yearEndKey(p *documents.Profile, year int) [32]byte {
+func yearEndKey(p *model.Profile, year int) [32]byte {
 	f := formerOf(p)
 	f.TypeCode, f.IssueDate = "year end "+p.TypeCode, strconv.Itoa(year)
 	return f.SpellingKey()

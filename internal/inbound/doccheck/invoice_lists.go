@@ -10,7 +10,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // In EANCOM, an INVOIC of type 393 totals the invoices that cite it in RFF+ABO. Such an invoice list has a number range of
@@ -76,7 +75,7 @@ func (r *Interchange) citedLists() (map[issuedNumber]bool, error) {
 		if err != nil {
 			return nil, err
 		}
-		if d.Class != documents.ClassInvoice || d.TypeCode == listType {
+		if d.Class != model.ClassInvoice || d.TypeCode == listType {
 			continue
 		}
 		for _, reference := range d.Detail.References {

@@ -8,8 +8,8 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -23,20 +23,20 @@ func (p post) class() *msgtype.Class { return p.Messages.Class(p.i) }
 
 func (p post) documentID() uuid.UUID { return p.Messages.DocumentID(p.i) }
 
-func (p post) revision() documents.Revision { return p.Messages.Revision(p.i) }
+func (p post) revision() model.Revision { return p.Messages.Revision(p.i) }
 
 func (p post) digests() (digests, error) { return p.Identities.at(p.i) }
 
 func (p post) summary() (*identity.Facts, error) { return p.Identities.summary(p.i) }
 
-func (p post) profile() (documents.Profile, error) { return p.Identities.Profile(p.i) }
+func (p post) profile() (model.Profile, error) { return p.Identities.Profile(p.i) }
 
 // stamp orders the revisions of a document.
-func (p post) stamp() string { return documents.Stamp(p.Envelope, p.i) }
+func (p post) stamp() string { return model.Stamp(p.Envelope, p.i) }
 
 // revises reports whether the message replaces or cancels a document.
 func (p post) revises() bool {
-	return p.revision() == documents.RevisionReplace || p.revision() == documents.RevisionCancel
+	return p.revision() == model.RevisionReplace || p.revision() == model.RevisionCancel
 }
 
 // partners yields the partners under which the message's document may have been posted: its owner, and those that
@@ -64,7 +64,7 @@ func scopeOf(host Host, owner *partners.Partner, partner string) (scope identity
 type message struct {
 	post
 	digests
-	profile documents.Profile
+	profile model.Profile
 	facts   *identity.Facts // a summary, until a comparison needs more
 	ref     postRef
 	group   int

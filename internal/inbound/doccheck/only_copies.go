@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
@@ -21,7 +22,7 @@ type OnlyCopies struct {
 	Host Host
 
 	Count   int
-	Amounts []documents.Money // the sum owed, for each currency
+	Amounts []model.Money // the sum owed, for each currency
 
 	pending []heldCopy
 	counted map[[32]byte]bool // by stored key, because several payloads may have the same document
@@ -30,17 +31,17 @@ type OnlyCopies struct {
 type heldCopy struct {
 	owner   *partners.Partner
 	facts   *identity.Facts
-	owed    documents.Money
+	owed    model.Money
 	key     dedup.GuardRef
 	markers [][32]byte // see Origin.FileKeys
 	known   bool
 }
 
 // Add takes document d, which was mapped from message i of an interchange.
-func (c *OnlyCopies) Add(ctx context.Context, o Origin, i int, b *edi.Body, d *documents.Document) error {
-	held := heldCopy{owner: o.Owner, facts: identity.Summarise(d), owed: documents.Money{Currency: d.Currency, Amount: d.Owed()},
+func (c *OnlyCopies) Add(ctx context.Context, o Origin, i int, b *edi.Body, d *model.Document) error {
+	held := heldCopy{owner: o.Owner, facts: identity.Summarise(d), owed: model.Money{Currency: d.Currency, Amount: d.Owed()},
 		key: dedup.GuardRef{Partner: o.Owner.ID, Key: d.GuardKey()}}
-	held.facts.Sender, held.facts.Sent = o.Envelope.Sender.ID, sentOn(held.facts.Format, documents.Stamp(o.Envelope, i), o.Received)
+	held.facts.Sender, held.facts.Sent = o.Envelope.Sender.ID, sentOn(held.facts.Format, model.Stamp(o.Envelope, i), o.Received)
 	held.markers, _ = o.FileKeys(i, b, d)
 	c.pending = append(c.pending, held)
 	if len(c.pending) < documentsPerLoad {

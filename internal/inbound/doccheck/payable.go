@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -418,17 +419,17 @@ func (ck *Check) payableFindings(p post, void map[uuid.UUID]bool) (found []*edi.
 }
 
 // blockingFindings returns the findings of the accounts-payable checks.
-func blockingFindings(all []documents.Finding) []documents.Finding {
-	return slices.DeleteFunc(slices.Clone(all), func(f documents.Finding) bool {
+func blockingFindings(all []model.Finding) []model.Finding {
+	return slices.DeleteFunc(slices.Clone(all), func(f model.Finding) bool {
 		return f.Code != checks.PossibleDuplicate && f.Code != checks.NewBankAccount
 	})
 }
 
 // inheritedFindings returns the accounts-payable findings that a replacement takes over from its original. The
 // replacement overwrites the original's entry in the ERP, and must not lift a payment block there.
-func (ck *Check) inheritedFindings(original *candidate) []documents.Finding {
+func (ck *Check) inheritedFindings(original *candidate) []model.Finding {
 	if original.Uncommitted {
-		return documents.Findings(ck.payableFindings(original.posted, nil))
+		return model.Findings(ck.payableFindings(original.posted, nil))
 	}
 	return original.blocking
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -34,7 +35,7 @@ func (x *message) lookups(links []int32) []documents.NumberLookup {
 func (x *message) citedKeys() (keys []dedup.GuardRef) {
 	const commercialInvoice = "380"
 	original := x.profile
-	if documents.IsCorrectedInvoice(original.TypeCode) {
+	if model.IsCorrectedInvoice(original.TypeCode) {
 		original.TypeCode = commercialInvoice
 	}
 	dates := []string{x.profile.IssueDate}

@@ -10,7 +10,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // record stores a decision, unless it posts a plain new document. A refusal rolls the transaction back, so its text
@@ -25,7 +24,7 @@ func (m *matcher) record(ctx context.Context, tx *pgtx.Tx, x *message, d *postin
 		Rule: d.Rule, Action: d.Action.String(), Original: earlier(d.Original),
 		Class: p.Class, Format: string(p.Format), TypeCode: p.TypeCode, Function: p.Function,
 		Number: p.Number, Supplier: p.SupplierName, Currency: p.Currency,
-		Cancellation: x.revision() == documents.RevisionCancel, Test: p.Test, StoredKey: x.key,
+		Cancellation: x.revision() == model.RevisionCancel, Test: p.Test, StoredKey: x.key,
 	}
 	if total := model.DueOf(p); total.Valid() {
 		row.Amount = total.String()

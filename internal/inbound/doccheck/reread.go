@@ -9,9 +9,9 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -27,7 +27,7 @@ const maxRereads = 16
 type Originals interface {
 	// Document maps message i under k, which has the given digest, with the current settings of owner. It returns nil if
 	// k is nil, or the message is no longer stored or no longer maps.
-	Document(ctx context.Context, k *dedup.Key, i int, digest [32]byte, owner *partners.Partner) (*documents.Document, error)
+	Document(ctx context.Context, k *dedup.Key, i int, digest [32]byte, owner *partners.Partner) (*model.Document, error)
 	// Comparable is like Document, but returns the message as one side of a comparison.
 	Comparable(ctx context.Context, k *dedup.Key, i int, digest [32]byte, owner *partners.Partner) (*compare.Interchange, error)
 }

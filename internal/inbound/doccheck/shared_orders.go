@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // An order is placed with one supplier, so it links two documents that name different suppliers. That is not so for a cost
@@ -49,7 +49,7 @@ func (m *matcher) findSharedOrders(ctx context.Context, tx *pgtx.Tx) error {
 			partners, order.number, order.class, documentsPerOrder,
 		).Query(func(rows pgx.Rows) error {
 			citing, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*identity.Facts, error) {
-				d := documents.Document{Class: order.class}
+				d := model.Document{Class: order.class}
 				err := row.Scan(&d.Detail.Parties)
 				return identity.Summarise(&d), err
 			})

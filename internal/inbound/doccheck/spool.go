@@ -7,8 +7,8 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/admission"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // readAhead is how much of the file is read at once during a sequential pass.
@@ -18,8 +18,8 @@ const readAhead = 64 << 10
 // an unlinked file when the interchange is too large to keep its documents.
 type Identities struct {
 	kept      []digests
-	summaries []*identity.Facts     // parallel to kept
-	docs      []*documents.Document // parallel to kept
+	summaries []*identity.Facts // parallel to kept
+	docs      []*model.Document // parallel to kept
 
 	shipmentKeys int // in all summaries
 
@@ -60,11 +60,11 @@ func (x *Identities) len() int { return len(x.kept) + len(x.ends) }
 type Identity struct {
 	digests digests
 	summary *identity.Facts
-	doc     *documents.Document
+	doc     *model.Document
 }
 
 // Identify returns the identity of d, the document of message i. Messages may be identified concurrently.
-func Identify(o Origin, i int, b *edi.Body, d *documents.Document) Identity {
+func Identify(o Origin, i int, b *edi.Body, d *model.Document) Identity {
 	id, summary := o.identify(i, b, d)
 	return Identity{id, summary, d}
 }
@@ -159,19 +159,19 @@ func (x *Identities) summary(i int) (*identity.Facts, error) {
 }
 
 // Profile returns the profile of message i, which must have a document.
-func (x *Identities) Profile(i int) (documents.Profile, error) {
+func (x *Identities) Profile(i int) (model.Profile, error) {
 	if !x.isEncoded() {
 		return x.docs[i].Profile(), nil
 	}
 	b, err := x.record(i)
 	if err != nil {
-		return documents.Profile{}, err
+		return model.Profile{}, err
 	}
 	_, rest, err := identity.ParseSummary(b[min(len(b), digestsSize):])
 	if err != nil {
-		return documents.Profile{}, err
+		return model.Profile{}, err
 	}
-	return documents.ParseProfile(rest)
+	return model.ParseProfile(rest)
 }
 
 func (x *Identities) start(i int) int64 {
@@ -204,7 +204,7 @@ func (x *Identities) record(i int) ([]byte, error) {
 	return f.buf[start-f.from : end-f.from], nil
 }
 
-// Content returns the digest of message i's content; see documents.Document.GuardContent. It is zero as for CopyDigest.
+// Content returns the digest of message i's content; see model.Document.GuardContent. It is zero as for CopyDigest.
 func (x *Identities) Content(i int) [32]byte {
 	if i >= x.len() {
 		return [32]byte{}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -36,7 +37,7 @@ type unmappedSeries[T any] struct {
 	seriesOfInterchange
 	reference string
 	keyed     bool // the interchange key detects a drift from the same sender
-	issuer    documents.Identifier
+	issuer    model.Identifier
 	messages  []unmappedMessage[T]
 	found     []*documents.Candidate // newest first
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Payload describes the stored bytes of one variant of a key.
@@ -36,17 +35,17 @@ type Message struct {
 
 	// Document is nil if the message could not be mapped. It has the columns of a document and its content digests.
 	// Found.EachInDetail adds the parties, references and dates of an invoice.
-	Document *documents.Document `json:"-"`
+	Document *model.Document `json:"-"`
 	// Owed is Document.Owed of the whole document.
-	Owed documents.Number `json:"owed,omitzero"`
+	Owed model.Number `json:"owed,omitzero"`
 }
 
 // record is the stored form of a Message.
 type record struct {
 	*Message
-	Header  *documents.Document `json:"header,omitempty"`
-	Content []byte              `json:"content,omitempty"`
-	Undated []byte              `json:"undated,omitempty"`
+	Header  *model.Document `json:"header,omitempty"`
+	Content []byte          `json:"content,omitempty"`
+	Undated []byte          `json:"undated,omitempty"`
 }
 
 // maxText is the number of characters that are kept of a value. It bounds the memory for reading descriptions.
@@ -81,7 +80,7 @@ func recordOf(m Message) record {
 	r.Content, r.Undated = content[:], undated[:]
 
 	h := *d
-	h.Detail, h.Lines, h.Packages, h.Segments = documents.Detail{}, nil, nil, nil
+	h.Detail, h.Lines, h.Packages, h.Segments = model.Detail{}, nil, nil, nil
 	h.LineCount = max(d.LineCount, len(d.Lines))
 	for _, text := range []*string{&h.TypeCode, &h.Number, &h.Function, &h.MessageType, &h.OrderReference, &h.Currency,
 		&h.Issuer.Value, &h.Issuer.Scheme, &h.Supplier.Name, &h.Supplier.ID, &h.Buyer.Name, &h.Buyer.ID} {

@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (
@@ -85,12 +85,12 @@ func (w *Writer) flush(ctx context.Context) error {
 
 // detailOf returns the part of an invoice's detail that identity.Summarise reads. If that is too large, it keeps only
 // the parties, or nothing.
-func detailOf(d *documents.Document) ([]byte, error) {
+func detailOf(d *model.Document) ([]byte, error) {
 	if d == nil || !msgtype.ClassOf(d.Class).Payable {
 		return nil, nil
 	}
 	all := &d.Detail
-	for _, part := range []documents.Detail{
+	for _, part := range []model.Detail{
 		{Parties: all.Parties, References: all.References, Dates: all.Dates, Transport: all.Transport},
 		{Parties: all.Parties},
 	} {

@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/amounts"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -98,8 +99,8 @@ var All = Range{Count: 1 << 30}
 // Page is a document with its detail, a range of its lines, and their packages. It has its segments unless they are large.
 type Page struct {
 	*documents.Stored
-	PackagePositions []int               // of Packages in the whole document, from 1
-	Breakdown        documents.Breakdown // of an invoice or order, unless the range is empty; its steps cover all lines
+	PackagePositions []int           // of Packages in the whole document, from 1
+	Breakdown        model.Breakdown // of an invoice or order, unless the range is empty; its steps cover all lines
 }
 
 // renderFactor allows for the HTML that is made of a page's rows.

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
@@ -35,10 +36,10 @@ func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
 // store stores a document with the given number of lines and of packages.
 func store(t *testing.T, rows int, segments string) (docread.Reader, *budget, uuid.UUID) {
 	t.Helper()
-	d := &documents.Document{ID: uuid.Must(uuid.NewV7()), Class: documents.ClassDespatch, Number: "<1>", LineCount: rows, PackageCount: rows}
+	d := &model.Document{ID: uuid.Must(uuid.NewV7()), Class: model.ClassDespatch, Number: "<1>", LineCount: rows, PackageCount: rows}
 	for i := range rows {
-		d.Lines = append(d.Lines, documents.Line{No: strconv.Itoa(i + 1), Description: "A & B", Detail: &documents.LineDetail{Serials: []string{"s"}}})
-		d.Packages = append(d.Packages, documents.Package{Marks: strconv.Itoa(i + 1)})
+		d.Lines = append(d.Lines, model.Line{No: strconv.Itoa(i + 1), Description: "A & B", Detail: &model.LineDetail{Serials: []string{"s"}}})
+		d.Packages = append(d.Packages, model.Package{Marks: strconv.Itoa(i + 1)})
 	}
 	if segments != "" {
 		d.Segments = json.RawMessage(segments)
@@ -130,8 +131,8 @@ func TestEachReadsGroupsWithinMaxDirect(t *testing.T) {
 	var batch pgx.Batch
 	for i := range 120 { // more than one batch and one group, and not in the order of their IDs
 		partner := []string{"acme", "bolt"}[i%2]
-		d := &documents.Document{ID: uuid.New(), Class: documents.ClassInvoice, Number: strconv.Itoa(i), LineCount: 1,
-			Lines: []documents.Line{{Detail: &documents.LineDetail{Serials: []string{strings.Repeat("s", 20_000)}}}}}
+		d := &model.Document{ID: uuid.New(), Class: model.ClassInvoice, Number: strconv.Itoa(i), LineCount: 1,
+			Lines: []model.Line{{Detail: &model.LineDetail{Serials: []string{strings.Repeat("s", 20_000)}}}}}
 		if err := documents.Queue(&batch, partner, []documents.Row{{Document: d, State: documents.StateLive}}); err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -38,10 +39,10 @@ func (r Reader) JSON(ctx context.Context, out *Output, partner string, id uuid.U
 		d.Segments = nil
 		w := &jsonWriter{out: bufio.NewWriterSize(out, 32<<10), Style: style}
 		w.beginObject(d)
-		writeRows(w, "lines", d.LineCount, rows, func(from, n int) ([]documents.Line, error) {
+		writeRows(w, "lines", d.LineCount, rows, func(from, n int) ([]model.Line, error) {
 			return r.Store.Lines(ctx, d, from, n)
 		})
-		writeRows(w, "packages", d.PackageCount, rows, func(from, n int) ([]documents.Package, error) {
+		writeRows(w, "packages", d.PackageCount, rows, func(from, n int) ([]model.Package, error) {
 			return r.Store.Packages(ctx, d, from, n)
 		})
 		w.segments(segments, rows)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -51,7 +52,7 @@ func (r Reader) addPackages(ctx context.Context, p *Page, rows Range) (err error
 		level = around
 	}
 	slices.Sort(p.PackagePositions)
-	var batch []documents.Package
+	var batch []model.Package
 	offset := 0 // of the batch
 	for _, at := range p.PackagePositions {
 		if at > offset+len(batch) {
@@ -83,6 +84,6 @@ func (r Reader) nesting(ctx context.Context, d *documents.Stored) (parents []int
 			fill(batch[i].Parent)
 		}
 	}
-	err = documents.EachLine(ctx, r.Store.Pool, d.Partner, []uuid.UUID{d.ID}, func(_ uuid.UUID, l *documents.Line) { fill(l.Package) })
+	err = documents.EachLine(ctx, r.Store.Pool, d.Partner, []uuid.UUID{d.ID}, func(_ uuid.UUID, l *model.Line) { fill(l.Package) })
 	return parents, filled, err
 }

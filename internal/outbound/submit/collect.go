@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxPartSize is the size of the largest submission that shares an interchange with others, in bytes.
@@ -16,7 +16,7 @@ const maxPartSize = 256 << 10
 // messages of one type in an envelope that the gateway wrote are collected. A despatch advice never is, because it has
 // to arrive before the goods.
 func (j *job) part(in *outbound.Prepared, payload *edi.Payload, ic *edi.Interchange) (*outbound.Part, error) {
-	if j.bare == nil || in.DocumentCount >= j.partner.Send.BatchDocuments || in.Class == documents.ClassDespatch ||
+	if j.bare == nil || in.DocumentCount >= j.partner.Send.BatchDocuments || in.Class == model.ClassDespatch ||
 		payload.Size() > maxPartSize || len(in.Slots) == 0 || len(ic.Groups) > 1 || ic.Offset != 0 {
 		return nil, nil
 	}

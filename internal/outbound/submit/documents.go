@@ -10,9 +10,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 )
 
@@ -72,7 +72,7 @@ func (l *documentList) Close() error {
 
 // Read maps the stored content of m again, and calls each with every whole document and its index. It returns
 // journal.ErrPurged if the content has been purged. The caller must not hold a memory reservation.
-func (s *Service) Read(ctx context.Context, m *outbound.Message, each func(index int, d *documents.Document) error) error {
+func (s *Service) Read(ctx context.Context, m *outbound.Message, each func(index int, d *model.Document) error) error {
 	if m.Purged() {
 		return journal.ErrPurged
 	}

@@ -5,16 +5,16 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/guide"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/partners"
 )
 
 // guideReading returns the roles of the partner's guide for a message type, or nil if there is no such guide.
-func guideReading(p *partners.Partner, t *edi.MessageType) *documents.Reading {
+func guideReading(p *partners.Partner, t *edi.MessageType) *mapping.Reading {
 	if p == nil || t == nil || !p.Policy.Guides.Has(t.Type) {
 		return nil
 	}
-	return &documents.Reading{Roles: guide.For(p.Policy.Guides, t.Type).Roles}
+	return &mapping.Reading{Roles: guide.For(p.Policy.Guides, t.Type).Roles}
 }
 
 // checkGuide notes the violations in message i of the guides of the recipient and of its network, which refuse the

@@ -8,12 +8,11 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // checkIssuer returns an error if a document would leave for one organisation in the name of another, be that in its SBDH or
 // in its content. For a finished EDIFACT or X12 interchange, selectPartner checks the envelope instead.
-func (j *job) checkIssuer(ic *edi.Interchange, d *documents.Document, b *edi.Body) []*edi.Error {
+func (j *job) checkIssuer(ic *edi.Interchange, d *model.Document, b *edi.Body) []*edi.Error {
 	if ic.Syntax != edi.SyntaxXML && j.locate == nil {
 		return nil
 	}
@@ -46,7 +45,7 @@ func (j *job) otherOwner(organisation string, addresses ...edi.Party) (edi.Party
 }
 
 // issuerAddresses returns the addresses of the party that issues d, the most reliable first.
-func issuerAddresses(d *documents.Document) []edi.Party {
+func issuerAddresses(d *model.Document) []edi.Party {
 	roles := msgtype.ClassOf(d.Class).Issuers
 	if model.IsSelfBilled(d) {
 		roles = []string{"buyer"}

@@ -10,8 +10,10 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -111,9 +113,9 @@ func separatorsInText(b *edi.Body, d edi.Delimiters) (findings []*edi.Error) {
 const maxGroups = 1000
 
 // mapMessage maps a message as its recipient p reads it. p may be nil.
-func mapMessage(p *partners.Partner, ic *edi.Interchange, i int, b *edi.Body) (*documents.Document, []*edi.Error) {
-	d, findings := documents.Map(ic, i, b, guideReading(p, ic.Messages[i].Type))
-	return documents.Judge(nil, ic.Syntax, d, findings)
+func mapMessage(p *partners.Partner, ic *edi.Interchange, i int, b *edi.Body) (*model.Document, []*edi.Error) {
+	d, findings := readers.Map(ic, i, b, guideReading(p, ic.Messages[i].Type))
+	return mapping.Judge(nil, ic.Syntax, d, findings)
 }
 
 // split returns the only interchange in text. Text around it is an error, because it would not be sent.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/identity"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -23,11 +23,11 @@ const (
 )
 
 // Of returns the party that a document asks to pay.
-func Of(d *documents.Document) identity.Claim { return identity.ClaimOf(d, "invoicee", "buyer") }
+func Of(d *model.Document) identity.Claim { return identity.ClaimOf(d, "invoicee", "buyer") }
 
 // Identify returns the legal entity to which a document is addressed. The entity has no ID if it is the organisation
 // itself, or was not found. d needs its detail.
-func Identify(o *partners.OrganisationSpec, d *documents.Document) (partners.LegalEntity, Outcome) {
+func Identify(o *partners.OrganisationSpec, d *model.Document) (partners.LegalEntity, Outcome) {
 	all := companies{{Name: o.Name, Identifiers: o.Identifiers, VATID: o.VATID}}
 	for _, e := range o.LegalEntities {
 		all = append(all, company(e))

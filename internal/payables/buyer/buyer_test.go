@@ -3,7 +3,7 @@ package buyer
 import (
 	"testing"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -45,8 +45,8 @@ func TestIdentify(t *testing.T) {
 		"no buyer among several":       {group, "", "", "", "", Unclear},
 		"entity's name, another's VAT": {group, "", "DE822999111", "North Logistics", "", Foreign},
 	} {
-		var d documents.Document
-		d.Detail.Parties = []documents.Party{{Role: "buyer", ID: documents.Identifier{Value: c.gln}, TaxID: c.vat, Name: c.name}}
+		var d model.Document
+		d.Detail.Parties = []model.Party{{Role: "buyer", ID: model.Identifier{Value: c.gln}, TaxID: c.vat, Name: c.name}}
 		if entity, outcome := Identify(c.organisation, &d); entity.ID != c.entity || outcome != c.want {
 			t.Errorf("%s: %q with outcome %d, want %q with %d", name, entity.ID, outcome, c.entity, c.want)
 		}

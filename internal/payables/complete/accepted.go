@@ -64,7 +64,7 @@ func (c *completion) takeAcceptedEffect() bool {
 func (c *completion) calculateFromTotal() amounts.Calculation {
 	d := c.calc.Header()
 	v, stated := d.Detail.Invoice, d.Totals
-	var tax documents.Number
+	var tax model.Number
 	for _, t := range v.Taxes {
 		tax = model.Add(tax, t.Amount)
 	}
@@ -80,7 +80,7 @@ func (c *completion) calculateFromTotal() amounts.Calculation {
 		c.miss(Gap{Code: GapTotals})
 	}
 	v.AllowanceCharges = nil
-	d.Totals = documents.Totals{Lines: net, TaxExclusive: net, Tax: tax, TaxInclusive: gross, Prepaid: stated.Prepaid,
+	d.Totals = model.Totals{Lines: net, TaxExclusive: net, Tax: tax, TaxInclusive: gross, Prepaid: stated.Prepaid,
 		Rounding: stated.Rounding, Payable: due}
 	c.r.ReliesOnRelease = true
 	c.derive("BT-109", FromInvoice, "the total without tax, calculated from the released amount due, because the invoice does not add up")
@@ -88,10 +88,10 @@ func (c *completion) calculateFromTotal() amounts.Calculation {
 }
 
 // hasTaxRate reports whether the header, the summary or a line of d states a rate above zero.
-func hasTaxRate(d *documents.Document) bool {
-	taxed := func(t documents.Tax) bool { return t.Rate.Sign() > 0 }
+func hasTaxRate(d *model.Document) bool {
+	taxed := func(t model.Tax) bool { return t.Rate.Sign() > 0 }
 	if v := d.Detail.Invoice; v != nil && slices.ContainsFunc(slices.Concat(v.Taxes, v.DefaultTaxes), taxed) {
 		return true
 	}
-	return slices.ContainsFunc(d.Lines, func(l documents.Line) bool { return l.TaxRate.Sign() > 0 })
+	return slices.ContainsFunc(d.Lines, func(l model.Line) bool { return l.TaxRate.Sign() > 0 })
 }

@@ -40,7 +40,7 @@ func (s *Store) CompleteAdvice(ctx context.Context, ref documents.Ref) Outcome {
 // DespatchAdvice. Each line of Result.Document names its order, if the advice does.
 func Advice(in Input) *Result {
 	d := *in.Document
-	c := &completion{in: in, format: documents.FormatOf(d.MessageType), derived: map[Value]bool{}, d: &d,
+	c := &completion{in: in, format: model.FormatOf(d.MessageType), derived: map[Value]bool{}, d: &d,
 		r: &Result{SupplierName: cmp.Or(d.Supplier.Name, in.Partner.Name)}}
 	if len(d.Lines) == 0 || len(d.Lines) > MaxLines {
 		c.miss(Gap{Code: GapDocument, Text: fmt.Sprintf("the advice has %d lines, and needs 1 to %d", len(d.Lines), MaxLines), Remedy: enterByHand})
@@ -76,9 +76,9 @@ func Advice(in Input) *Result {
 }
 
 // despatched returns a copy of the lines without the components of another line, whose quantity includes them.
-func despatched(lines []documents.Line) []documents.Line {
+func despatched(lines []model.Line) []model.Line {
 	counted := map[string]bool{}
-	return slices.DeleteFunc(slices.Clone(lines), func(l documents.Line) bool {
+	return slices.DeleteFunc(slices.Clone(lines), func(l model.Line) bool {
 		component := l.SubOf != "" && counted[l.SubOf]
 		counted[l.No] = component || l.Quantity.Valid()
 		return component

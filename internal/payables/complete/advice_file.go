@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const adviceRoot = xml.Header + `<DespatchAdvice xmlns="urn:oasis:names:specification:ubl:schema:xsd:DespatchAdvice-2"` +
@@ -48,7 +47,7 @@ func (c *completion) adviceFile() []byte {
 	d := c.d
 	despatch := cmp.Or(d.Detail.Despatch, &model.Despatch{})
 	status := ""
-	if d.Revision() == documents.RevisionReplace {
+	if d.Revision() == model.RevisionReplace {
 		status = "Revised"
 	}
 	buyer := adviceParty(c.party("buyer"), cmp.Or(c.in.Organisation.Name, c.in.Organisation.ID))
@@ -67,7 +66,7 @@ func (c *completion) adviceFile() []byte {
 			cac("Despatch", cbc("ActualDespatchDate", despatch.DespatchDate))),
 			handlingUnits(d.Packages)),
 	}
-	below := map[int][]documents.Package{} // by line; X12 can list the packages under their item
+	below := map[int][]model.Package{} // by line; X12 can list the packages under their item
 	for _, p := range d.Packages {
 		if p.Detail != nil && p.Detail.Line > 0 && len(d.Lines) == len(c.in.Document.Lines) {
 			below[p.Detail.Line-1] = append(below[p.Detail.Line-1], p)
@@ -87,8 +86,8 @@ func (c *completion) adviceFile() []byte {
 const maxPacking = 16
 
 // adviceParty returns the content of a party, which may be nil. name is used if it states none.
-func adviceParty(p *documents.Party, name string) string {
-	p = cmp.Or(p, &documents.Party{})
+func adviceParty(p *model.Party, name string) string {
+	p = cmp.Or(p, &model.Party{})
 	text := cac("PartyIdentification", cbc("ID", p.ID.Value, "schemeID", p.ID.Scheme)) +
 		cac("PartyName", cbc("Name", cmp.Or(p.Name, name))) +
 		cac("PostalAddress", cbc("StreetName", strings.Join(p.Street, ", ")), cbc("CityName", p.City), cbc("PostalZone", p.Postcode),
@@ -109,7 +108,7 @@ func deliveryNotes(name string, references []model.Reference) string {
 	return b.String()
 }
 
-func handlingUnits(packages []documents.Package) string {
+func handlingUnits(packages []model.Package) string {
 	var b strings.Builder
 	for _, p := range packages {
 		b.WriteString(cac("TransportHandlingUnit", cbc("ID", p.SSCC, "schemeID", "SSCC")))
@@ -117,7 +116,7 @@ func handlingUnits(packages []documents.Package) string {
 	return b.String()
 }
 
-func adviceLine(number int, l *documents.Line, units string) string {
+func adviceLine(number int, l *model.Line, units string) string {
 	detail := model.LineDetailOf(l)
 	item := []string{cbc("Name", cmp.Or(strings.TrimSpace(l.Description), l.GTIN, l.SupplierItem, l.BuyerItem, notApplicable)),
 		cac("BuyersItemIdentification", cbc("ID", l.BuyerItem)),

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/advice"
 	"github.com/edigw/edigw/partners"
 )
@@ -13,8 +13,8 @@ import (
 func TestAdviceIsReadBackFromItsUBL(t *testing.T) {
 	t.Parallel()
 	for _, format := range advice.Formats {
-		read := func(text []byte) *documents.Document {
-			return documentsIn(t, documents.ClassDespatch, string(format), text)[0].document
+		read := func(text []byte) *model.Document {
+			return documentsIn(t, model.ClassDespatch, string(format), text)[0].document
 		}
 		sent := advice.Example(format, 1)
 		in := Input{Document: read([]byte(sent.Text("ACME", 1))), Organisation: partners.OrganisationSpec{ID: "north"}, HasRegister: true,

@@ -22,15 +22,14 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
 // Input is everything that completion depends on.
 type Input struct {
-	Document     *documents.Document // with its lines
-	Key          uuid.UUID           // its document_key
-	Received     time.Time           // for payment terms that start on receipt
+	Document     *model.Document // with its lines
+	Key          uuid.UUID       // its document_key
+	Received     time.Time       // for payment terms that start on receipt
 	Partner      Partner
 	Organisation partners.OrganisationSpec
 	Supplier     *suppliers.Supplier // nil if the register does not identify the supplier
@@ -60,7 +59,7 @@ type Result struct {
 	// category, and the totals add up. Totals.Payable is the amount due of the stored document, and is positive for a
 	// credit note. Totals.Tax is VAT only: sales tax is a charge. Tax that the buyer withholds is part of Totals.Prepaid.
 	// DueDate is empty if it is unknown, or if the invoice is payable in instalments.
-	Document *documents.Document
+	Document *model.Document
 
 	Instalments []Instalment // by date; none, or at least two that add up to the amount due
 	UnreadTerms bool         // the invoice states payment terms that give no certain date, so no default applies
@@ -160,7 +159,7 @@ func Invoice(in Input) (*Result, error) {
 
 // attempt completes an invoice from its lines, or with fromTotal from its amount due.
 func attempt(in Input, fromTotal bool) (*Result, error) {
-	c := &completion{in: in, fromTotal: fromTotal, format: documents.FormatOf(in.Document.MessageType), derived: map[Value]bool{},
+	c := &completion{in: in, fromTotal: fromTotal, format: model.FormatOf(in.Document.MessageType), derived: map[Value]bool{},
 		r: &Result{Original: in.Original}}
 	c.selectMappings()
 	if c.resolve() {
@@ -183,9 +182,9 @@ func attempt(in Input, fromTotal bool) (*Result, error) {
 // completion is the state of one call of Invoice.
 type completion struct {
 	in       Input
-	format   documents.Format
+	format   model.Format
 	mappings map[mappingKey]string // the targets that apply to this invoice
-	d        *documents.Document   // the copy that is being completed
+	d        *model.Document       // the copy that is being completed
 	calc     amounts.Calculation
 	r        *Result
 
@@ -230,9 +229,9 @@ func (c *completion) resolve() bool {
 		return false
 	}
 	switch {
-	case d.Class != documents.ClassInvoice:
+	case d.Class != model.ClassInvoice:
 		return refuse("the document is not an invoice or credit note", "download it as JSON")
-	case d.Revision() == documents.RevisionCancel:
+	case d.Revision() == model.RevisionCancel:
 		return refuse("the document is a cancellation, which UBL cannot express", "cancel the invoice in the ERP")
 	case d.Effect() == string(msgtype.NotPayable):
 		return refuse("the document requests no payment", "do not book it as a supplier invoice")
@@ -268,7 +267,7 @@ func (c *completion) resolve() bool {
 }
 
 // typesOf returns the type codes that EN 16931 allows for d, and the most general of them.
-func typesOf(d *documents.Document) (*codelist.List, string) {
+func typesOf(d *model.Document) (*codelist.List, string) {
 	if d.IsCredit() {
 		return codelist.CreditNoteTypes, "381"
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/partners"
 )
@@ -239,7 +238,7 @@ func TestBare810IsFilledInAndMarked(t *testing.T) {
 	}
 	r := completed(t, s.registered())
 	d := invoicesIn(t, "file", r.UBL)[0].document
-	if d.Currency != "USD" || d.Supplier != (documents.Name{ID: "70012", Name: "Acme Inc"}) || d.Buyer.Name != "North GmbH" {
+	if d.Currency != "USD" || d.Supplier != (model.Name{ID: "70012", Name: "Acme Inc"}) || d.Buyer.Name != "North GmbH" {
 		t.Errorf("the file has %s, %+v and %+v", d.Currency, d.Supplier, d.Buyer)
 	}
 	if first := d.Supporting()[0]; first.ID != testKey.String() || first.Description != KeyDescription {
@@ -248,7 +247,7 @@ func TestBare810IsFilledInAndMarked(t *testing.T) {
 	if !bytes.Contains(r.UBL, []byte(`filename="original.x12">`+base64.StdEncoding.EncodeToString(s.original.Content)+"<")) {
 		t.Error("the file does not embed the original")
 	}
-	note := d.Detail.Texts[slices.IndexFunc(d.Detail.Texts, func(t documents.Text) bool { return strings.HasPrefix(t.Text, DerivedNote) })].Text
+	note := d.Detail.Texts[slices.IndexFunc(d.Detail.Texts, func(t model.Text) bool { return strings.HasPrefix(t.Text, DerivedNote) })].Text
 	for term, from := range map[string]Source{"BT-5": FromRegister, "BT-9": FromRegister, "BT-27": FromRegister, "BT-29": FromRegister,
 		"BT-44": FromOrganisation, "BT-55": FromOrganisation, "BT-118": FromInvoice, "BT-131": FromInvoice} {
 		at := slices.IndexFunc(r.Derived, func(v Value) bool { return v.Term == term && v.Source == from })
@@ -261,7 +260,7 @@ func TestBare810IsFilledInAndMarked(t *testing.T) {
 func TestStatedValuesAreNotReplaced(t *testing.T) {
 	t.Parallel()
 	s := invoic(t, "380", "", plain)
-	s.document.Detail.Parties = append(s.document.Detail.Parties, documents.Party{Role: "buyer", ID: documents.Identifier{Value: "4000001000005", Scheme: schemeGLN}})
+	s.document.Detail.Parties = append(s.document.Detail.Parties, model.Party{Role: "buyer", ID: model.Identifier{Value: "4000001000005", Scheme: schemeGLN}})
 	in := s.registered()
 	in.Supplier.Identifiers, in.Organisation.VATID = []string{"DE999999999"}, "DE811111111"
 	in.Organisation.Identifiers = []partners.Identifier{{Qualifier: "14", ID: "9520002000019"}}
@@ -301,7 +300,7 @@ func TestSenderCannotSupplyTheKey(t *testing.T) {
 
 func TestOriginalThatIsGoneOrTooLargeDoesNotBlock(t *testing.T) {
 	t.Parallel()
-	for _, o := range []*Original{nil, OriginalOf(documents.FormatX12, make([]byte, MaxOriginal+1))} {
+	for _, o := range []*Original{nil, OriginalOf(model.FormatX12, make([]byte, MaxOriginal+1))} {
 		in := invoic(t, "380", "", plain).registered()
 		in.Original = o
 		if r := completed(t, in); !r.Conforms || len(r.UBL) > 20_000 || len(r.Warnings) != 1 || r.Warnings[0].Code != GapOriginal {

@@ -8,7 +8,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/payment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // conform removes the optional codes that EN 16931 does not list, and the trailing zeros of amounts. They remain in the
@@ -19,7 +18,7 @@ func (c *completion) conform() {
 	for i := range d.Detail.Texts {
 		conformText(&d.Detail.Texts[i])
 	}
-	hasAccount := slices.ContainsFunc(d.Detail.Parties, func(p documents.Party) bool { return p.Role != "buyer" && len(p.Accounts) > 0 })
+	hasAccount := slices.ContainsFunc(d.Detail.Parties, func(p model.Party) bool { return p.Role != "buyer" && len(p.Accounts) > 0 })
 	v.PaymentMeans = slices.Clone(v.PaymentMeans)
 	for i, code := range v.PaymentMeans {
 		v.PaymentMeans[i] = payment.StandardMeans(code) // without it, the ERP would make a transfer
@@ -27,7 +26,7 @@ func (c *completion) conform() {
 	v.PaymentMeans = slices.DeleteFunc(v.PaymentMeans, func(code string) bool {
 		return !codelist.PaymentMeans.Has(code) || (code == "30" || code == "58") && !hasAccount // BR-61
 	})
-	if !slices.ContainsFunc(d.Detail.Amounts, func(a documents.Amount) bool { return a.Role == "tax_in_tax_currency" && a.Amount.Valid() }) {
+	if !slices.ContainsFunc(d.Detail.Amounts, func(a model.Amount) bool { return a.Role == "tax_in_tax_currency" && a.Amount.Valid() }) {
 		v.TaxCurrency = "" // BR-53
 	}
 	if !codelist.TaxEventsUBL.Has(v.TaxPoint) {
@@ -41,13 +40,13 @@ func (c *completion) conform() {
 		}
 		c.conformAdjustments(rest.AllowanceCharges)
 		rest.Origin = codelist.Country(rest.Origin)
-		rest.Items = slices.DeleteFunc(slices.Clone(rest.Items), func(id documents.Identifier) bool { return !codelist.Classifications.Has(id.Scheme) })
+		rest.Items = slices.DeleteFunc(slices.Clone(rest.Items), func(id model.Identifier) bool { return !codelist.Classifications.Has(id.Scheme) })
 	}
-	eachAmount(d, func(n *documents.Number) { *n = trimmed(n.Decimal(), 2) })
+	eachAmount(d, func(n *model.Number) { *n = trimmed(n.Decimal(), 2) })
 }
 
 // conformText gives a note a subject where its own number signs would be read as one (BR-CL-08).
-func conformText(t *documents.Text) {
+func conformText(t *model.Text) {
 	if t.Subject != "DOC" && (!codelist.SubjectsUBL.Has(t.Subject) || t.Subject == "GEN" || t.Subject == "ZZZ") {
 		if t.Subject = ""; strings.Count(t.Text, "#") > 1 {
 			t.Subject = "AAI" // general information
@@ -58,7 +57,7 @@ func conformText(t *documents.Text) {
 	}
 }
 
-func (c *completion) conformAdjustments(list []documents.AllowanceCharge) {
+func (c *completion) conformAdjustments(list []model.AllowanceCharge) {
 	for i := range list {
 		a, codes, name := &list[i], codelist.AllowanceReasons, "Allowance"
 		if a.Charge {
@@ -75,15 +74,15 @@ func (c *completion) conformAdjustments(list []documents.AllowanceCharge) {
 }
 
 // eachAmount visits the amounts that a resolved document states.
-func eachAmount(d *documents.Document, visit func(*documents.Number)) {
-	each := func(list ...*documents.Number) {
+func eachAmount(d *model.Document, visit func(*model.Number)) {
+	each := func(list ...*model.Number) {
 		for _, n := range list {
 			if n.Valid() {
 				visit(n)
 			}
 		}
 	}
-	adjustments := func(list []documents.AllowanceCharge) {
+	adjustments := func(list []model.AllowanceCharge) {
 		for i := range list {
 			each(&list[i].Amount, &list[i].Basis)
 		}
@@ -111,7 +110,7 @@ func (c *completion) makeCreditPositive() {
 	if !c.d.IsCredit() || cmp.Or(t.Payable.Sign(), t.TaxInclusive.Sign()) >= 0 {
 		return
 	}
-	eachAmount(c.d, func(n *documents.Number) { *n = model.Neg(*n) })
+	eachAmount(c.d, func(n *model.Number) { *n = model.Neg(*n) })
 	for i := range c.d.Lines {
 		l := &c.d.Lines[i]
 		if l.Price.Sign() < 0 {

@@ -8,12 +8,11 @@ import (
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const unknownCurrency = "XXX"
 
-func (c *completion) completeCurrency(d *documents.Document) {
+func (c *completion) completeCurrency(d *model.Document) {
 	d.Currency = strings.ToUpper(d.Currency)
 	if s := c.in.Supplier; s != nil {
 		c.fill(&d.Currency, s.Currency, "BT-5", FromRegister, "currency")
@@ -35,7 +34,7 @@ func (c *completion) completeCurrency(d *documents.Document) {
 }
 
 // otherLineCurrency returns a currency other than the assumed one that an 810 states only in the CUR of a line.
-func otherLineCurrency(d *documents.Document, assumed string) string {
+func otherLineCurrency(d *model.Document, assumed string) string {
 	if d.Currency != "" {
 		return ""
 	}
@@ -79,6 +78,6 @@ func (c *completion) isDomesticUS() bool {
 func isOtherThanUS(country string) bool { return country != "" && codelist.Country(country) != "US" }
 
 // isOutsideUS reports whether a party's country, or else its region, is known not to be in the United States.
-func isOutsideUS(p documents.Party) bool {
+func isOutsideUS(p model.Party) bool {
 	return isOtherThanUS(p.Country) || p.Country == "" && p.Region != "" && !usStates.Has(strings.ToUpper(p.Region))
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/due"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Instalment is a part of the amount due with its own due date.
@@ -45,8 +44,8 @@ func (c *completion) setDueDate(r due.Result) {
 	c.d.DueDate = r.Date
 	c.r.DefaultDueDate = r.IsDefault
 	h := &c.d.Detail
-	if !slices.ContainsFunc(h.Dates, func(d documents.Date) bool { return d.Role == "due" && d.Day() != "" }) {
-		h.Dates = append(slices.Clip(h.Dates), documents.Date{Role: "due", Value: r.Date})
+	if !slices.ContainsFunc(h.Dates, func(d model.Date) bool { return d.Role == "due" && d.Day() != "" }) {
+		h.Dates = append(slices.Clip(h.Dates), model.Date{Role: "due", Value: r.Date})
 	}
 	if r.Remaining != nil { // the writer omits a due date beside partial payments
 		h.Invoice.Terms = r.Remaining
@@ -59,7 +58,7 @@ func (c *completion) setDueDate(r due.Result) {
 }
 
 // markUnread records that the terms give no date, and quotes the codes that the writer cannot put into words.
-func (c *completion) markUnread(terms []documents.PaymentTerm) {
+func (c *completion) markUnread(terms []model.PaymentTerm) {
 	c.r.UnreadTerms = true
 	c.warn(Gap{Code: GapDueDate, Term: "BT-9", Text: "the payment terms give no certain due date", Remedy: "set the due date in the ERP"})
 	text := "The due date could not be calculated; see the terms in the original."
@@ -68,5 +67,5 @@ func (c *completion) markUnread(terms []documents.PaymentTerm) {
 			text += fmt.Sprintf(" Term %s.", strings.Join(strings.Fields(cmp.Or(t.Code, t.Type)+" "+t.Count+t.Period), ", "))
 		}
 	}
-	c.d.Detail.Texts = append(slices.Clip(c.d.Detail.Texts), documents.Text{Role: "payment_terms", Text: text})
+	c.d.Detail.Texts = append(slices.Clip(c.d.Detail.Texts), model.Text{Role: "payment_terms", Text: text})
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/xmldoc"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The marks by which a reader of the file finds what the gateway has added.
@@ -48,7 +47,7 @@ func (c *completion) write() error {
 	additions := ubl.Additions{VendorNumber: c.r.VendorNumber, Attachments: c.attachments()}
 	var draft bytes.Buffer
 	draft.Grow(headerBytes + lineBytes*len(c.d.Lines) + base64.StdEncoding.EncodedLen(int(c.in.Original.size())))
-	c.d.Detail.Texts = append(texts, documents.Text{Role: "note", Text: DerivedNote})
+	c.d.Detail.Texts = append(texts, model.Text{Role: "note", Text: DerivedNote})
 	remarks, err := ubl.WriteWith(&draft, c.d, additions)
 	c.d.Detail.Texts = texts
 	if err != nil {
@@ -115,7 +114,7 @@ func (c *completion) addNote() []byte {
 	if more := len(c.r.Derived) - maxNoted; more > 0 {
 		lines = append(lines, fmt.Sprintf("- and %d more", more))
 	}
-	note := documents.Text{Role: "note", Text: strings.Join(lines, "\n")}
+	note := model.Text{Role: "note", Text: strings.Join(lines, "\n")}
 	conformText(&note)
 	c.d.Detail.Texts = append(c.d.Detail.Texts, note)
 	if note.Subject != "" {
@@ -138,7 +137,7 @@ func (c *completion) attachments() []ubl.Attachment {
 	}
 	o, v := c.in.Original, c.d.Detail.Invoice
 	// A sender must not be able to supply a mark or an original of its own.
-	v.Supporting = slices.DeleteFunc(slices.Clone(v.Supporting), func(s documents.Supporting) bool {
+	v.Supporting = slices.DeleteFunc(slices.Clone(v.Supporting), func(s model.Supporting) bool {
 		return slices.Contains(markDescriptions, strings.TrimSpace(s.Description)) || strings.TrimSpace(s.ID) == OriginalID
 	})
 	switch {
@@ -164,7 +163,7 @@ func (c *completion) attachments() []ubl.Attachment {
 		return list
 	}
 	room := int64(MaxOriginal - len(o.Content))
-	v.Supporting = slices.DeleteFunc(v.Supporting, func(s documents.Supporting) bool {
+	v.Supporting = slices.DeleteFunc(v.Supporting, func(s model.Supporting) bool {
 		var content bytes.Buffer
 		if s.Attachment == 0 || s.ID == "" || s.Size > room || !codelist.MediaTypes.Has(s.MediaType) ||
 			xmldoc.Extract(&content, bytes.NewReader(o.Content), s.Attachment) != nil {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // unitOne is the unit of a quantity that counts nothing in particular.
@@ -22,7 +21,7 @@ func (c *completion) completeLines() {
 		c.completeUnits(l)
 		c.fitPrice(l)
 		if l.Detail != nil { // the quantity and price now include these
-			l.Detail.Quantities = slices.DeleteFunc(slices.Clone(l.Detail.Quantities), func(q documents.Quantity) bool {
+			l.Detail.Quantities = slices.DeleteFunc(slices.Clone(l.Detail.Quantities), func(q model.Quantity) bool {
 				return q.Role == "factor" || q.Role == "duration"
 			})
 		}
@@ -33,7 +32,7 @@ func (c *completion) completeLines() {
 				break
 			}
 		}
-		named := slices.ContainsFunc(model.LineDetailOf(l).Descriptions, func(t documents.Text) bool { return len(strings.TrimSpace(t.Text)) > 3 })
+		named := slices.ContainsFunc(model.LineDetailOf(l).Descriptions, func(t model.Text) bool { return len(strings.TrimSpace(t.Text)) > 3 })
 		if !named && strings.TrimSpace(l.Description+l.GTIN+l.SupplierItem+l.BuyerItem) == "" {
 			l.Description = "Line " + l.No
 			c.derive("BT-153", FromInvoice, "the line number as the name of an item that has none")
@@ -42,12 +41,12 @@ func (c *completion) completeLines() {
 }
 
 // goodsOf returns the amount of a line before its allowances and charges.
-func goodsOf(l *documents.Line) decimal.Decimal {
+func goodsOf(l *model.Line) decimal.Decimal {
 	return l.NetAmount.Decimal().Sub(effectOf(model.LineDetailOf(l).AllowanceCharges))
 }
 
 // basisOf returns the quantity to which the price of a line applies.
-func basisOf(l *documents.Line) decimal.Decimal {
+func basisOf(l *model.Line) decimal.Decimal {
 	if l.PriceBasis.Sign() > 0 {
 		return l.PriceBasis.Decimal()
 	}
@@ -55,15 +54,15 @@ func basisOf(l *documents.Line) decimal.Decimal {
 }
 
 // priceFor returns the price at which a quantity, which must not be zero, comes to goods within a cent.
-func priceFor(goods, quantity decimal.Decimal) documents.Number {
+func priceFor(goods, quantity decimal.Decimal) model.Number {
 	return trimmed(goods.DivRound(quantity, max(8, int32(quantity.Truncate(0).NumDigits())+2)), 2)
 }
 
 // completePrice gives a line the quantity or price that it lacks, and moves the sign of a price to the quantity (BR-27).
-func (c *completion) completePrice(l *documents.Line) {
+func (c *completion) completePrice(l *model.Line) {
 	goods := goodsOf(l)
 	dropPrice := func() {
-		l.Price, l.PriceBasis, l.PriceUnit = documents.Number{}, documents.Number{}, ""
+		l.Price, l.PriceBasis, l.PriceUnit = model.Number{}, model.Number{}, ""
 	}
 	for _, q := range model.LineDetailOf(l).Quantities {
 		if q.Role == "free" && !l.Quantity.Valid() && goods.IsZero() {
@@ -104,10 +103,10 @@ func (c *completion) completePrice(l *documents.Line) {
 }
 
 // dropGrossPrice removes the gross price and its discount, which do not lead to a changed price.
-func dropGrossPrice(l *documents.Line) {
+func dropGrossPrice(l *model.Line) {
 	if l.Detail != nil {
 		l.Detail.Prices = nil
-		l.Detail.AllowanceCharges = slices.DeleteFunc(l.Detail.AllowanceCharges, func(a documents.AllowanceCharge) bool { return !a.Amount.Valid() })
+		l.Detail.AllowanceCharges = slices.DeleteFunc(l.Detail.AllowanceCharges, func(a model.AllowanceCharge) bool { return !a.Amount.Valid() })
 	}
 }
 
@@ -116,7 +115,7 @@ var lineTolerance = decimal.New(2, -2)
 
 // fitPrice makes the quantity and price of a line yield its amount. EN 16931 does not require that, but many ERPs
 // multiply them and ignore the amount, and so would book a deduction as a cost.
-func (c *completion) fitPrice(l *documents.Line) {
+func (c *completion) fitPrice(l *model.Line) {
 	goods, product := goodsOf(l), l.Quantity.Decimal().Mul(l.Price.Decimal()).DivRound(basisOf(l), 2)
 	if l.Quantity.Sign() == 0 || product.Sub(goods).Abs().LessThanOrEqual(lineTolerance) {
 		return
@@ -127,12 +126,12 @@ func (c *completion) fitPrice(l *documents.Line) {
 	}
 	if product.Abs().Sub(goods.Abs()).Abs().GreaterThan(lineTolerance) {
 		c.derive("BT-146", FromInvoice, "the price of line %s, calculated from its amount and quantity, instead of %s", l.No, l.Price)
-		l.Price, l.PriceBasis, l.PriceUnit = priceFor(goods, l.Quantity.Decimal()), documents.Number{}, ""
+		l.Price, l.PriceBasis, l.PriceUnit = priceFor(goods, l.Quantity.Decimal()), model.Number{}, ""
 		dropGrossPrice(l)
 	}
 }
 
-func (c *completion) completeUnits(l *documents.Line) {
+func (c *completion) completeUnits(l *model.Line) {
 	sameUnit := l.PriceUnit != "" && model.SameUnit(l.PriceUnit, l.Unit)
 	if l.Unit = cmp.Or(l.Unit, l.PriceUnit); l.Unit != "" {
 		l.Unit = c.unit(l, model.LineDetailOf(l).RawUnit, l.Unit)
@@ -148,27 +147,27 @@ func (c *completion) completeUnits(l *documents.Line) {
 		l.PriceUnit = l.Unit
 	case l.PriceUnit != "":
 		// An ERP multiplies the price by the invoiced quantity, so a price for another unit is recalculated.
-		l.Price = documents.Number{}
+		l.Price = model.Number{}
 		c.completePrice(l)
 	}
 }
 
 // effectOf returns the charges in list minus its allowances.
-func effectOf(list []documents.AllowanceCharge) decimal.Decimal {
+func effectOf(list []model.AllowanceCharge) decimal.Decimal {
 	return amounts.EffectOf(list).Decimal()
 }
 
-func addLineNote(l *documents.Line, text string) {
+func addLineNote(l *model.Line, text string) {
 	detail := model.EnsureLineDetail(l)
-	detail.Texts = append(slices.Clip(detail.Texts), documents.Text{Role: "note", Text: text})
+	detail.Texts = append(slices.Clip(detail.Texts), model.Text{Role: "note", Text: text})
 }
 
 // trimmed returns n without trailing zeros beyond the given number of decimal places.
-func trimmed(n decimal.Decimal, places int32) documents.Number {
+func trimmed(n decimal.Decimal, places int32) model.Number {
 	for p := places; p < -n.Exponent(); p++ {
 		if short := n.Round(p); short.Equal(n) {
-			return documents.NumberOf(short)
+			return model.NumberOf(short)
 		}
 	}
-	return documents.NumberOf(n)
+	return model.NumberOf(n)
 }

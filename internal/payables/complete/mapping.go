@@ -7,7 +7,6 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Kind is the kind of code that a mapping translates.
@@ -103,6 +102,6 @@ func codeKey(kind Kind, code string) string {
 }
 
 // itemCodes returns the numbers by which the item of a line can be mapped, in order of precedence.
-func itemCodes(l *documents.Line) []string {
+func itemCodes(l *model.Line) []string {
 	return slices.DeleteFunc([]string{l.SupplierItem, l.GTIN, l.BuyerItem}, func(code string) bool { return code == "" })
 }

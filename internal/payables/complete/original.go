@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
@@ -41,11 +42,11 @@ const (
 )
 
 // OriginalOf returns an interchange of the given format as an Original.
-func OriginalOf(format documents.Format, content []byte) *Original {
+func OriginalOf(format model.Format, content []byte) *Original {
 	switch {
 	case format.IsXML():
 		return &Original{Name: "original.xml", MediaType: mediaXML, Content: content}
-	case format == documents.FormatX12:
+	case format == model.FormatX12:
 		return &Original{Name: "original.x12", MediaType: "application/edi-x12", Content: content}
 	}
 	return &Original{Name: "original.edi", MediaType: "application/edifact", Content: content}
@@ -181,7 +182,7 @@ func variantOf(key *dedup.Key, d *documents.Stored) (found *dedup.Variant) {
 
 func (s *originals) readOriginal(ctx context.Context, d *documents.Stored, v *dedup.Variant) (o *Original, err error) {
 	read := func(r span) ([]byte, error) { return s.read(ctx, d.Partner, v, r) }
-	o = OriginalOf(documents.FormatOf(d.MessageType), nil)
+	o = OriginalOf(model.FormatOf(d.MessageType), nil)
 	spans := []span{{0, v.Length}}
 	if o.Excerpt = len(v.Messages) > 1; o.Excerpt {
 		if v.Length > maxInterchange {

@@ -9,13 +9,12 @@ import (
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const schemeGLN = "0088"
 
 // party returns the party with a role of [ubl.Resolve], or nil.
-func (c *completion) party(role string) *documents.Party {
+func (c *completion) party(role string) *model.Party {
 	for i := range c.d.Detail.Parties {
 		if p := &c.d.Detail.Parties[i]; p.Role == role {
 			return p
@@ -39,7 +38,7 @@ func (c *completion) completeParties() {
 	c.completeSeller(c.party("supplier"))
 	c.completeBuyer(c.party("buyer"))
 	seller, buyer := c.party("supplier"), c.party("buyer")
-	c.d.Supplier, c.d.Buyer = documents.Name{ID: seller.ID.Value, Name: seller.Name}, documents.Name{ID: buyer.ID.Value, Name: buyer.Name}
+	c.d.Supplier, c.d.Buyer = model.Name{ID: seller.ID.Value, Name: seller.Name}, model.Name{ID: buyer.ID.Value, Name: buyer.Name}
 	if to := c.party("delivery"); to != nil && to.Country == "" { // BR-57 allows no address without a country
 		if to.Postcode != "" && to.Postcode == buyer.Postcode && strings.EqualFold(to.City, buyer.City) {
 			c.fill(&to.Country, buyer.Country, "BT-80", FromInvoice, "delivery country")
@@ -48,18 +47,18 @@ func (c *completion) completeParties() {
 			to.Street, to.Address, to.City, to.Postcode, to.Region = nil, nil, "", "", ""
 		}
 	}
-	c.d.Detail.Parties = slices.DeleteFunc(c.d.Detail.Parties, func(p documents.Party) bool {
+	c.d.Detail.Parties = slices.DeleteFunc(c.d.Detail.Parties, func(p model.Party) bool {
 		return p.Role == "tax_representative" && (p.Name == "" || p.TaxID == "" || p.Country == "") // BR-18 to BR-20, BR-56
 	})
 	// BR-17: a remit-to address of the seller is no payee.
 	if payee := c.party("payee"); payee != nil && (payee.Name != "" && payee.Name == seller.Name ||
 		payee.ID.Value != "" && (payee.ID.Value == seller.ID.Value || payee.ID.Value == c.r.VendorNumber)) {
 		seller.Accounts = payee.Accounts
-		c.d.Detail.Parties = slices.DeleteFunc(c.d.Detail.Parties, func(p documents.Party) bool { return p.Role == "payee" })
+		c.d.Detail.Parties = slices.DeleteFunc(c.d.Detail.Parties, func(p model.Party) bool { return p.Role == "payee" })
 	}
 }
 
-func (c *completion) completeSeller(p *documents.Party) {
+func (c *completion) completeSeller(p *model.Party) {
 	claim := identity.ClaimOf(c.in.Document, "supplier", "issuer", "payee")
 	isPartner := slices.ContainsFunc(c.in.Partner.Identifiers, func(id string) bool {
 		return id == p.ID.Value || identity.SameIdentifier(id, p.ID.Value)
@@ -75,7 +74,7 @@ func (c *completion) completeSeller(p *documents.Party) {
 		c.fill(&p.TaxID, only(s.Identifiers, isVATID), "BT-31", FromRegister, "seller VAT identifier")
 		c.fill(&p.Country, s.Country, "BT-40", FromRegister, "seller country")
 		if gln := only(s.Identifiers, ubl.IsGLN); gln != "" && !codelist.Schemes.Has(p.ID.Scheme) {
-			p.ID = documents.Identifier{Value: gln, Scheme: schemeGLN}
+			p.ID = model.Identifier{Value: gln, Scheme: schemeGLN}
 			c.derive("BT-29", FromRegister, "seller GLN %s", gln)
 		}
 		c.r.SupplierName = s.Name
@@ -87,7 +86,7 @@ func (c *completion) completeSeller(p *documents.Party) {
 	case p.Name == "" && len(claim.VendorNumbers) == 1: // a retail 810 often has only REF*IA
 		c.fill(&p.ID.Value, claim.VendorNumbers[0], "BT-29", FromInvoice, "seller identifier, from the vendor number")
 	}
-	if len(p.Address) > 0 && c.format == documents.FormatEDIFACT { // C058 holds the name and the address
+	if len(p.Address) > 0 && c.format == model.FormatEDIFACT { // C058 holds the name and the address
 		c.fill(&p.Name, p.Address[0], "BT-27", FromInvoice, "seller name, from the first line of its address,")
 	}
 	c.fill(&p.Country, countryOfVATID(p.TaxID), "BT-40", FromInvoice, "seller country, by its VAT identifier,")
@@ -101,7 +100,7 @@ func (c *completion) completeSeller(p *documents.Party) {
 }
 
 // completeBuyer adds the organisation's details, unless the invoice is addressed to another company.
-func (c *completion) completeBuyer(p *documents.Party) {
+func (c *completion) completeBuyer(p *model.Party) {
 	o, claim := c.in.Organisation, identity.ClaimOf(c.in.Document, "buyer", "invoicee")
 	var ours []string
 	for _, id := range o.Identifiers {
@@ -116,7 +115,7 @@ func (c *completion) completeBuyer(p *documents.Party) {
 	} else {
 		c.fill(&p.Name, o.Name, "BT-44", FromOrganisation, "buyer name")
 		if gln := only(ours, ubl.IsGLN); p.ID.Value == "" && gln != "" {
-			p.ID = documents.Identifier{Value: gln, Scheme: schemeGLN}
+			p.ID = model.Identifier{Value: gln, Scheme: schemeGLN}
 			c.derive("BT-46", FromOrganisation, "buyer GLN %s", gln)
 		}
 		if p.Country == "" || o.Country == "" || p.Country == o.Country { // else a branch abroad, with its own VAT identifier
@@ -132,8 +131,8 @@ func (c *completion) completeBuyer(p *documents.Party) {
 }
 
 // conformParty removes the codes that EN 16931 does not list.
-func (c *completion) conformParty(p *documents.Party) {
-	if p.Country = codelist.Country(p.Country); p.Country == "" && isUSAddress(p) && c.format == documents.FormatX12 {
+func (c *completion) conformParty(p *model.Party) {
+	if p.Country = codelist.Country(p.Country); p.Country == "" && isUSAddress(p) && c.format == model.FormatX12 {
 		p.Country = "US"
 		c.derive("", FromInvoice, "country US, by the state and ZIP code of an address")
 	}
@@ -141,7 +140,7 @@ func (c *completion) conformParty(p *documents.Party) {
 		p.ID.Scheme = ""
 	}
 	if !codelist.AddressSchemes.Has(p.Endpoint.Scheme) {
-		p.Endpoint = documents.Identifier{}
+		p.Endpoint = model.Identifier{}
 	}
 	if p.TaxID != "" && countryOfVATID(p.TaxID) == "" { // BR-CO-09
 		keepAsRegistration(p)
@@ -149,13 +148,13 @@ func (c *completion) conformParty(p *documents.Party) {
 }
 
 // keepAsRegistration turns a party's VAT identifier into its tax registration (BT-32), which only the seller has.
-func keepAsRegistration(p *documents.Party) {
+func keepAsRegistration(p *model.Party) {
 	if p.TaxID == "" {
 		return
 	}
 	p.References = slices.Insert(slices.Clone(p.References), 0, model.Reference{Role: "tax_registration", Number: p.TaxID})
 	if p.ID.Value == "" && p.Role == "supplier" { // BR-CO-26 does not count a registration as an identifier
-		p.ID = documents.Identifier{Value: p.TaxID}
+		p.ID = model.Identifier{Value: p.TaxID}
 	}
 	p.TaxID = ""
 }
@@ -192,6 +191,6 @@ var (
 	zipCode = regexp.MustCompile(`^\d{5}(-?\d{4})?$`)
 )
 
-func isUSAddress(p *documents.Party) bool {
+func isUSAddress(p *model.Party) bool {
 	return usStates.Has(p.Region) && zipCode.MatchString(p.Postcode)
 }

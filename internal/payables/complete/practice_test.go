@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/payment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestUnusualTotalsAndRates(t *testing.T) {
@@ -82,7 +82,7 @@ func TestStatedDueDateReachesTheFile(t *testing.T) {
 		"20 Tage netto. Die Frist beginnt mit dem Leistungsdatum.":                  "",
 	} {
 		in := invoic(t, "380", "", plain).registered()
-		in.Document.Detail.Texts = []documents.Text{{Role: "payment_terms", Text: terms}}
+		in.Document.Detail.Texts = []model.Text{{Role: "payment_terms", Text: terms}}
 		if strings.HasPrefix(terms, "ITD") {
 			in = x810(t, terms+" "+item100+"TDS*10000").registered()
 		}

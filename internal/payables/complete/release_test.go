@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -184,7 +185,7 @@ func TestTermsInWords(t *testing.T) {
 		"50% 10 days, net 60": "", "Net 10th": "", "Fällig sofort, ohne Abzug": "2026-11-01",
 	} {
 		in := invoic(t, "380", "", plain).registered()
-		in.Document.Detail.Texts = []documents.Text{{Role: "payment_terms", Text: text}}
+		in.Document.Detail.Texts = []model.Text{{Role: "payment_terms", Text: text}}
 		if r := completed(t, in); r.Document.DueDate != want || r.UnreadTerms != (want == "") {
 			t.Errorf("%q is due on %q, want %q", text, r.Document.DueDate, want)
 		}

@@ -20,22 +20,22 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/payables/suppliers"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/partners"
 )
 
 type sample struct {
 	name     string
-	document *documents.Document
+	document *model.Document
 	original *Original
 }
 
 // invoicesIn maps the invoices in a file that the gateway would accept.
 func invoicesIn(t testing.TB, name string, text []byte) []sample {
 	t.Helper()
-	return documentsIn(t, documents.ClassInvoice, name, text)
+	return documentsIn(t, model.ClassInvoice, name, text)
 }
 
 func documentsIn(t testing.TB, class, name string, text []byte) (list []sample) {
@@ -51,9 +51,9 @@ func documentsIn(t testing.TB, class, name string, text []byte) (list []sample) 
 			continue
 		}
 		err := all[at].Scan(p, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
-			if d, _ := documents.Map(ic, i, b, nil); d != nil && d.Class == class {
+			if d, _ := readers.Map(ic, i, b, nil); d != nil && d.Class == class {
 				list = append(list, sample{fmt.Sprintf("%s#%d", name, len(list)+1), d,
-					OriginalOf(documents.FormatOf(d.MessageType), text[ic.Offset:from])})
+					OriginalOf(model.FormatOf(d.MessageType), text[ic.Offset:from])})
 			}
 			return nil
 		})
@@ -78,7 +78,7 @@ func samplesIn(t testing.TB, dir string) (list []sample) {
 		text, err := os.ReadFile(filepath.Join(dir, name))
 		for _, s := range invoicesIn(t, name, text) {
 			d := s.document
-			if content := encoded(t, d); !seen[content] && d.Revision() != documents.RevisionCancel && d.Effect() != "not_payable" {
+			if content := encoded(t, d); !seen[content] && d.Revision() != model.RevisionCancel && d.Effect() != "not_payable" {
 				seen[content], list = true, append(list, s)
 			}
 		}
@@ -138,7 +138,7 @@ func completed(t testing.TB, in Input) *Result {
 
 // checkBooking reads a completed file as an ERP would: it adds up the lines, allowances and charges, and applies their
 // VAT rates. The result must be the amount that the stored document asks for.
-func checkBooking(t testing.TB, name string, stored *documents.Document, r *Result) {
+func checkBooking(t testing.TB, name string, stored *model.Document, r *Result) {
 	t.Helper()
 	back := invoicesIn(t, name, r.UBL)
 	if len(back) != 1 {
@@ -146,7 +146,7 @@ func checkBooking(t testing.TB, name string, stored *documents.Document, r *Resu
 	}
 	d := back[0].document
 	var net, tax decimal.Decimal
-	add := func(amount decimal.Decimal, category string, rate documents.Number) {
+	add := func(amount decimal.Decimal, category string, rate model.Number) {
 		if net, tax = net.Add(amount), tax.Add(amount.Mul(rate.Decimal()).Shift(-2)); category == "" {
 			t.Errorf("%s: the amount %s has no VAT category", name, amount)
 		}
@@ -158,7 +158,7 @@ func checkBooking(t testing.TB, name string, stored *documents.Document, r *Resu
 		}
 	}
 	for _, a := range d.Detail.Invoice.AllowanceCharges {
-		add(effectOf([]documents.AllowanceCharge{a}), a.TaxCategory, a.TaxRate)
+		add(effectOf([]model.AllowanceCharge{a}), a.TaxCategory, a.TaxRate)
 	}
 	totals := d.Totals
 	if off := tax.Sub(totals.Tax.Decimal()).Abs(); off.GreaterThanOrEqual(decimal.NewFromInt(1)) || totals.Tax.Sign() == 0 && off.GreaterThan(decimal.New(5, -2)) {

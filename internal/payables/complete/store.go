@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/docread"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/projection/archive"
@@ -57,7 +58,7 @@ func (s *Store) completeOne(ctx context.Context, ref documents.Ref, from *origin
 		return nil, nil, err
 	}
 	x := newInvoice(d, skipRules)
-	if d.Class != documents.ClassInvoice {
+	if d.Class != model.ClassInvoice {
 		r, err := Invoice(x.Input)
 		return d, r, err
 	}

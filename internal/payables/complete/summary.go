@@ -8,12 +8,11 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // calculate returns a copy of the invoice with explicit amounts. If it has no lines or too many, or only its totals add
 // up, the copy has one line for each VAT rate. The result is nil if too many lines cannot be summarised.
-func (c *completion) calculate() *documents.Document {
+func (c *completion) calculate() *model.Document {
 	c.calc = amounts.Calculate(c.in.Document, amounts.Book)
 	merge := len(c.in.Document.Lines) > MaxLines
 	usable := c.calc.Balanced
@@ -50,19 +49,19 @@ func (c *completion) lineRates() (list []vat) {
 	return list
 }
 
-func indexOfRate(list []vat, l *documents.Line) int {
+func indexOfRate(list []vat, l *model.Line) int {
 	return slices.IndexFunc(list, func(v vat) bool {
 		return v.category == l.TaxCategory && v.rate.Valid() == l.TaxRate.Valid() && model.Sub(v.rate, l.TaxRate).Sign() == 0
 	})
 }
 
 // mergeLines returns the calculated invoice with the lines of each VAT rate added up, or nil if that is impossible.
-func (c *completion) mergeLines() *documents.Document {
+func (c *completion) mergeLines() *model.Document {
 	rates := c.lineRates()
 	if c.calc.MixedCurrencies || len(rates) > amounts.MaxRates {
 		return nil
 	}
-	sums := make([]documents.Number, len(rates))
+	sums := make([]model.Number, len(rates))
 	for i := range c.in.Document.Lines {
 		if !c.calc.Tree.Detail(i) {
 			at := indexOfRate(rates, &c.in.Document.Lines[i])
@@ -81,26 +80,26 @@ func (c *completion) mergeLines() *documents.Document {
 
 // divideTotal returns lines for the line total of d. If only unpriced lines state rates, the net total and the tax
 // determine the amounts of up to two rates, except for the rounding of the tax.
-func (c *completion) divideTotal(d *documents.Document) []documents.Line {
+func (c *completion) divideTotal(d *model.Document) []model.Line {
 	rates, net, v := c.lineRates(), d.Totals.Lines, d.Detail.Invoice
-	rated := func(t documents.Tax) bool { return t.Rate.Valid() || t.Type != "" && !amounts.IsVAT(t.Type) }
+	rated := func(t model.Tax) bool { return t.Rate.Valid() || t.Type != "" && !amounts.IsVAT(t.Type) }
 	unclear := func(of vat) bool { return !of.rate.Valid() || amounts.Untaxed(of.category) && of.rate.Sign() != 0 }
 	switch {
 	case slices.ContainsFunc(rates, unclear), slices.ContainsFunc(slices.Concat(v.Taxes, v.DefaultTaxes), rated):
 	case len(rates) == 1:
-		return []documents.Line{c.summaryLine(1, rates[0], net)}
+		return []model.Line{c.summaryLine(1, rates[0], net)}
 	case len(rates) == 2 && len(v.AllowanceCharges) == 0:
 		if first, second, ok := amounts.Divide(net, d.Totals.Tax, rates[0].rate, rates[1].rate); ok {
 			c.derive("BT-116", FromInvoice, "the taxable amounts of the two VAT rates, calculated from the net total and the tax")
-			return []documents.Line{c.summaryLine(1, rates[0], first), c.summaryLine(2, rates[1], second)}
+			return []model.Line{c.summaryLine(1, rates[0], first), c.summaryLine(2, rates[1], second)}
 		}
 	}
-	return []documents.Line{c.summaryLine(1, vat{}, net)}
+	return []model.Line{c.summaryLine(1, vat{}, net)}
 }
 
 // summaryLine returns a line that stands for all items with one VAT rate.
-func (c *completion) summaryLine(number int, of vat, amount documents.Number) documents.Line {
-	l := documents.Line{No: strconv.Itoa(number), Description: "Invoice " + c.in.Document.Number, Quantity: model.PerOne,
+func (c *completion) summaryLine(number int, of vat, amount model.Number) model.Line {
+	l := model.Line{No: strconv.Itoa(number), Description: "Invoice " + c.in.Document.Number, Quantity: model.PerOne,
 		Unit: unitOne, Price: amount, NetAmount: amount, TaxCategory: of.category, TaxRate: of.rate}
 	if amount.Sign() < 0 {
 		l.Quantity, l.Price = model.Neg(l.Quantity), model.Neg(amount)
@@ -127,18 +126,18 @@ func (c *completion) summaryLine(number int, of vat, amount documents.Number) do
 
 // summarise replaces the lines, allowances and charges by one line for each entry of the VAT breakdown, and returns the
 // tax problem for them. It returns nil if the invoice does not determine the breakdown.
-func (c *completion) summarise(stated []documents.Tax) *taxProblem {
+func (c *completion) summarise(stated []model.Tax) *taxProblem {
 	taxable, consistent := c.calc.VAT()
 	if !c.calc.Balanced || !consistent {
 		return nil
 	}
 	d, v := c.d, c.d.Detail.Invoice
-	var breakdown []documents.Tax
+	var breakdown []model.Tax
 	for _, t := range taxable {
 		if c.reversed {
 			t.Basis, t.Tax = model.Neg(t.Basis), model.Neg(t.Tax)
 		}
-		breakdown = append(breakdown, documents.Tax{Category: t.Category, Rate: t.Rate, Basis: t.Basis, Amount: t.Tax})
+		breakdown = append(breakdown, model.Tax{Category: t.Category, Rate: t.Rate, Basis: t.Basis, Amount: t.Tax})
 	}
 	for _, t := range stated {
 		if t.Rate.Sign() == 0 && t.Amount.Sign() == 0 {
@@ -152,9 +151,9 @@ func (c *completion) summarise(stated []documents.Tax) *taxProblem {
 	}
 	for _, t := range breakdown {
 		if amount := amounts.Cents(t.Basis); amount.Sign() != 0 {
-			if model.Near(rest, documents.Number{}, amounts.Tolerance(false, 0)) {
+			if model.Near(rest, model.Number{}, amounts.Tolerance(false, 0)) {
 				amount = model.Add(amount, rest)
-				rest = documents.Number{}
+				rest = model.Number{}
 			}
 			d.Lines = append(d.Lines, c.summaryLine(len(d.Lines)+1, vat{t.Category, t.Rate}, amount))
 		}
@@ -164,7 +163,7 @@ func (c *completion) summarise(stated []documents.Tax) *taxProblem {
 	}
 	d.LineCount = len(d.Lines)
 	d.Totals.Lines = d.Totals.TaxExclusive
-	d.Totals.Allowances, d.Totals.Charges = documents.Number{}, documents.Number{}
+	d.Totals.Allowances, d.Totals.Charges = model.Number{}, model.Number{}
 	v.AllowanceCharges = nil
 	v.DefaultTaxes = nil
 	return c.newTaxProblem(breakdown)

@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/codelist"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 var hundred = decimal.NewFromInt(100)
@@ -19,7 +18,7 @@ var hundred = decimal.NewFromInt(100)
 // vat is a VAT category of EN 16931 with its rate. Either may be unknown.
 type vat struct {
 	category string
-	rate     documents.Number
+	rate     model.Number
 }
 
 func (v vat) known() bool { return v.category != "" && v.rate.Valid() }
@@ -82,11 +81,11 @@ func (c *completion) completeTaxes() {
 }
 
 // separateCosts turns the taxes that are not VAT into charges, and returns the others.
-func (c *completion) separateCosts() (stated []documents.Tax) {
+func (c *completion) separateCosts() (stated []model.Tax) {
 	v, salesTax := c.d.Detail.Invoice, amounts.HasSalesTax(c.in.Document)
 	list := v.Taxes
-	if !slices.ContainsFunc(list, func(t documents.Tax) bool { return t.Amount.Sign() != 0 }) && c.d.Totals.Tax.Sign() != 0 {
-		list = append(slices.Clip(list), documents.Tax{Amount: c.d.Totals.Tax})
+	if !slices.ContainsFunc(list, func(t model.Tax) bool { return t.Amount.Sign() != 0 }) && c.d.Totals.Tax.Sign() != 0 {
+		list = append(slices.Clip(list), model.Tax{Amount: c.d.Totals.Tax})
 	}
 	costs := false
 	for _, t := range list {
@@ -102,7 +101,7 @@ func (c *completion) separateCosts() (stated []documents.Tax) {
 			costs = c.addCost(t, FromMapping) || costs
 		case !mapped && t.Type == "" && c.hasBareTaxInDollars():
 			costs = c.addCost(t, FromInvoice) || costs
-		case amounts.IsVAT(t.Type), !salesTax && (t.Type == "" || t.Type == model.AllTaxes && c.format == documents.FormatX12):
+		case amounts.IsVAT(t.Type), !salesTax && (t.Type == "" || t.Type == model.AllTaxes && c.format == model.FormatX12):
 			stated = append(stated, t)
 		case c.hasUSTaxes() && t.Type != harmonizedSalesTax || costTypes.Has(t.Type):
 			costs = c.addCost(t, FromInvoice) || costs
@@ -120,9 +119,9 @@ func (c *completion) separateCosts() (stated []documents.Tax) {
 	}
 	// Without VAT, the rates of the lines are those of the other taxes.
 	if len(stated) == 0 && (salesTax || costs) {
-		reset := func(category *string, rate *documents.Number) {
+		reset := func(category *string, rate *model.Number) {
 			if salesTax || !amounts.Untaxed(*category) {
-				*category, *rate = "", documents.Number{}
+				*category, *rate = "", model.Number{}
 			}
 		}
 		for i := range c.d.Lines {
@@ -153,7 +152,7 @@ func (c *completion) hasUSTaxes() bool {
 	otherCurrency := c.d.Currency != "USD" && c.d.Currency != unknownCurrency
 	registeredInCanada := c.in.Supplier != nil && codelist.Country(c.in.Supplier.Country) == "CA"
 	abroad := registeredInCanada || slices.ContainsFunc(c.in.Document.Detail.Parties, isOutsideUS)
-	return c.format == documents.FormatX12 && !otherCurrency && !abroad
+	return c.format == model.FormatX12 && !otherCurrency && !abroad
 }
 
 // hasBareTaxInDollars reports whether an invoice in US dollars has only a tax total, and no sign of VAT.
@@ -164,19 +163,19 @@ func (c *completion) hasBareTaxInDollars() bool {
 }
 
 // addCost moves a tax from the tax total to the charges, and reports whether it has an amount.
-func (c *completion) addCost(t documents.Tax, from Source) bool {
+func (c *completion) addCost(t model.Tax, from Source) bool {
 	if t.Amount.Sign() == 0 {
 		return false
 	}
 	name := "Tax"
-	if c.format == documents.FormatX12 && slices.Contains([]string{"", "TX", "ST", "LS", "SU", "SL", "LT", "CT", "CP", "CA", "CS"}, t.Type) {
+	if c.format == model.FormatX12 && slices.Contains([]string{"", "TX", "ST", "LS", "SU", "SL", "LT", "CT", "CP", "CA", "CS"}, t.Type) {
 		name = "Sales tax"
 	}
 	if name = strings.TrimSpace(name + " " + t.Type); t.Rate.Valid() {
 		name += " " + t.Rate.Decimal().String() + "%"
 	}
 	v, totals := c.d.Detail.Invoice, &c.d.Totals
-	v.AllowanceCharges = append(v.AllowanceCharges, documents.AllowanceCharge{Charge: true, Reason: name, Amount: t.Amount})
+	v.AllowanceCharges = append(v.AllowanceCharges, model.AllowanceCharge{Charge: true, Reason: name, Amount: t.Amount})
 	totals.Charges, totals.TaxExclusive = model.Add(totals.Charges, t.Amount), model.Add(totals.TaxExclusive, t.Amount)
 	totals.Tax = model.Sub(totals.Tax, t.Amount)
 	c.derive("BG-21", from, "the charge %q for a tax that is not VAT", name)
@@ -184,7 +183,7 @@ func (c *completion) addCost(t documents.Tax, from Source) bool {
 }
 
 // vatOf returns the category and rate of EN 16931 for those that an invoice states.
-func (c *completion) vatOf(category string, rate documents.Number) vat {
+func (c *completion) vatOf(category string, rate model.Number) vat {
 	v := vat{category, rate}
 	for _, code := range []string{v.String(), category} {
 		if target, ok := c.mapped(Tax, code); ok && target != AsCharge {
@@ -212,13 +211,13 @@ func (c *completion) vatOf(category string, rate documents.Number) vat {
 }
 
 // newTaxProblem collects what the invoice says about VAT.
-func (c *completion) newTaxProblem(stated []documents.Tax) *taxProblem {
+func (c *completion) newTaxProblem(stated []model.Tax) *taxProblem {
 	v := c.d.Detail.Invoice
 	p := &taxProblem{fits: c.calc.TaxFits, total: c.d.Totals.Tax.Decimal(), untaxed: vat{outOfScope, model.NewNumber(0, 0)}}
 	if target, ok := c.mapped(Tax, Untaxed); ok {
 		p.untaxed.category = parseVAT(target).category
 	}
-	rated := slices.ContainsFunc(c.d.Lines, func(l documents.Line) bool { return l.TaxRate.Sign() > 0 })
+	rated := slices.ContainsFunc(c.d.Lines, func(l model.Line) bool { return l.TaxRate.Sign() > 0 })
 	for i := range stated {
 		t := &stated[i]
 		if !t.Rate.Valid() && !rated {
@@ -243,7 +242,7 @@ func (c *completion) newTaxProblem(stated []documents.Tax) *taxProblem {
 	if target, ok := c.mapped(Tax, UnspecifiedTax); ok && parseVAT(target).known() {
 		p.mapped = parseVAT(target)
 	}
-	item := func(category string, rate documents.Number, amount decimal.Decimal) taxedItem {
+	item := func(category string, rate model.Number, amount decimal.Decimal) taxedItem {
 		of := c.vatOf(category, rate)
 		if of.category == "" && of.rate.Valid() { // the rate is zero
 			zero := slices.DeleteFunc(slices.Clone(p.candidates), func(v vat) bool { return v.rate.Sign() != 0 })
@@ -272,35 +271,35 @@ func (c *completion) newTaxProblem(stated []documents.Tax) *taxProblem {
 }
 
 // isStandardRate reports whether a rate is the seller's standard rate, and no line states another.
-func (c *completion) isStandardRate(rate documents.Number) bool {
+func (c *completion) isStandardRate(rate model.Number) bool {
 	other := func(of vat) bool { return of.rate.Sign() > 0 && model.Sub(of.rate, rate).Sign() != 0 }
 	return amounts.IsStandardRate(c.d, rate) && !slices.ContainsFunc(c.lineRates(), other)
 }
 
 // impliedRate returns the rate of a tax that states none. Without a taxable amount, the only tax of an invoice must be
 // exactly the standard rate of the net total, because a mixture of rates can yield any other.
-func (c *completion) impliedRate(t *documents.Tax, only bool) documents.Number {
+func (c *completion) impliedRate(t *model.Tax, only bool) model.Number {
 	if _, mapped := c.mapped(Tax, UnspecifiedTax); t.Basis.Valid() || mapped || !only || len(c.d.Detail.Invoice.DefaultTaxes) > 0 {
 		return exactRate(t)
 	}
-	rate := exactRate(&documents.Tax{Basis: c.calc.Totals.TaxExclusive, Amount: t.Amount})
+	rate := exactRate(&model.Tax{Basis: c.calc.Totals.TaxExclusive, Amount: t.Amount})
 	if maybeSalesTax := t.Type == "" && c.d.Currency == "USD"; maybeSalesTax || !c.isStandardRate(rate) {
-		return documents.Number{}
+		return model.Number{}
 	}
 	return rate
 }
 
 // exactRate returns the rate with at most one decimal place that yields a tax exactly. Below a taxable amount of 20,
 // several rates can.
-func exactRate(t *documents.Tax) documents.Number {
+func exactRate(t *model.Tax) model.Number {
 	basis, amount := t.Basis.Decimal().Abs(), t.Amount.Decimal().Abs()
 	if basis.LessThan(decimal.NewFromInt(20)) || amount.IsZero() {
-		return documents.Number{}
+		return model.Number{}
 	}
 	if rate := amount.Mul(hundred).DivRound(basis, 1); taxOn(basis, rate).Equal(amount) {
 		return trimmed(rate, 0)
 	}
-	return documents.Number{}
+	return model.Number{}
 }
 
 func (c *completion) missTax(p *taxProblem) {
@@ -319,11 +318,11 @@ func (c *completion) missTax(p *taxProblem) {
 }
 
 // applyTaxes writes a solution into the document.
-func (c *completion) applyTaxes(p *taxProblem, groups []*taxGroup, stated []documents.Tax) {
+func (c *completion) applyTaxes(p *taxProblem, groups []*taxGroup, stated []model.Tax) {
 	v := c.d.Detail.Invoice
-	rateOf := func(of vat) documents.Number {
+	rateOf := func(of vat) model.Number {
 		if of.category == outOfScope { // BR-O-05
-			return documents.Number{}
+			return model.Number{}
 		}
 		return of.rate
 	}
@@ -333,12 +332,12 @@ func (c *completion) applyTaxes(p *taxProblem, groups []*taxGroup, stated []docu
 			l.Detail.Taxes = nil
 		}
 	}
-	var adjustments []documents.AllowanceCharge
+	var adjustments []model.AllowanceCharge
 	for i, parts := range p.adjustments {
 		for _, it := range parts {
 			a := v.AllowanceCharges[i]
 			if a.TaxCategory, a.TaxRate = it.category, rateOf(it.vat); len(parts) > 1 {
-				if a.Amount, a.Basis, a.Percent = documents.NumberOf(it.amount), (documents.Number{}), (documents.Number{}); !a.Charge {
+				if a.Amount, a.Basis, a.Percent = model.NumberOf(it.amount), (model.Number{}), (model.Number{}); !a.Charge {
 					a.Amount = model.Neg(a.Amount)
 				}
 				c.derive("BG-20", FromInvoice, "the shares of an allowance or charge in the VAT rates")
@@ -348,7 +347,7 @@ func (c *completion) applyTaxes(p *taxProblem, groups []*taxGroup, stated []docu
 	}
 	v.AllowanceCharges, v.DefaultTaxes, v.Taxes = adjustments, nil, nil
 	for _, g := range groups {
-		t := documents.Tax{Type: "VAT", Category: g.category, Rate: rateOf(g.vat), Basis: documents.NumberOf(g.basis), Amount: documents.NumberOf(g.tax)}
+		t := model.Tax{Type: "VAT", Category: g.category, Rate: rateOf(g.vat), Basis: model.NumberOf(g.basis), Amount: model.NumberOf(g.tax)}
 		c.addExemption(&t, stated, p)
 		v.Taxes = append(v.Taxes, t)
 	}
@@ -362,13 +361,13 @@ func (c *completion) applyTaxes(p *taxProblem, groups []*taxGroup, stated []docu
 		for i := range c.d.Detail.Parties {
 			keepAsRegistration(&c.d.Detail.Parties[i])
 		}
-		c.d.Detail.Parties = slices.DeleteFunc(c.d.Detail.Parties, func(p documents.Party) bool { return p.Role == "tax_representative" })
+		c.d.Detail.Parties = slices.DeleteFunc(c.d.Detail.Parties, func(p model.Party) bool { return p.Role == "tax_representative" })
 		c.r.Derived = slices.DeleteFunc(c.r.Derived, func(v Value) bool { return v.Term == "BT-48" })
 	}
 }
 
 // addExemption gives a category without tax the reasons that the invoice states for it, or else a general one.
-func (c *completion) addExemption(t *documents.Tax, stated []documents.Tax, p *taxProblem) {
+func (c *completion) addExemption(t *model.Tax, stated []model.Tax, p *taxProblem) {
 	general := zeroCategories[t.Category]
 	if general == "" {
 		return
@@ -388,7 +387,7 @@ func (c *completion) addExemption(t *documents.Tax, stated []documents.Tax, p *t
 		}
 	}
 	t.Exemption = strings.Join(reasons, "; ")
-	if t.Exemption+t.ExemptionCode != "" || slices.ContainsFunc(c.d.Detail.Texts, func(t documents.Text) bool {
+	if t.Exemption+t.ExemptionCode != "" || slices.ContainsFunc(c.d.Detail.Texts, func(t model.Text) bool {
 		return t.Role == "exemption_reason" && strings.TrimSpace(t.Text+t.Code) != ""
 	}) {
 		return

@@ -7,7 +7,6 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Many invoices state no VAT rate for their lines, allowances or charges. The possible assignments are tried, and one is
@@ -28,14 +27,14 @@ func (v vat) same(other vat) bool {
 // taxGroup is an entry of the VAT breakdown.
 type taxGroup struct {
 	vat
-	statedBasis, statedTax documents.Number
+	statedBasis, statedTax model.Number
 
 	items      int
 	basis, tax decimal.Decimal
 }
 
 type taxProblem struct {
-	fits func(calculated, stated documents.Number) bool
+	fits func(calculated, stated model.Number) bool
 
 	total       decimal.Decimal // of VAT
 	stated      []taxGroup
@@ -50,7 +49,7 @@ type taxProblem struct {
 	assigned, usedMapped, usedUntaxed bool
 }
 
-func (p *taxProblem) addStated(of vat, basis, tax documents.Number) {
+func (p *taxProblem) addStated(of vat, basis, tax model.Number) {
 	at := slices.IndexFunc(p.stated, func(g taxGroup) bool { return g.same(of) })
 	if at < 0 {
 		p.stated, p.candidates = append(p.stated, taxGroup{vat: of, statedBasis: basis, statedTax: tax}), append(p.candidates, of)
@@ -60,7 +59,7 @@ func (p *taxProblem) addStated(of vat, basis, tax documents.Number) {
 	if g.statedTax = model.Add(g.statedTax, tax); basis.Valid() && g.statedBasis.Valid() {
 		g.statedBasis = model.Add(g.statedBasis, basis)
 	} else {
-		g.statedBasis = documents.Number{}
+		g.statedBasis = model.Number{}
 	}
 }
 
@@ -297,7 +296,7 @@ func (p *taxProblem) breakdown(sums []itemSum) (groups []*taxGroup, m misfit) {
 	for _, g := range groups {
 		calculated := taxOn(g.basis, g.rate.Decimal())
 		off := g.tax.Sub(calculated).Abs()
-		if !off.IsZero() && (g.rate.Sign() == 0 || g.items == 0 || !p.fits(documents.NumberOf(calculated), documents.NumberOf(g.tax))) {
+		if !off.IsZero() && (g.rate.Sign() == 0 || g.items == 0 || !p.fits(model.NumberOf(calculated), model.NumberOf(g.tax))) {
 			return nil, m
 		}
 		if m.tax = m.tax.Add(off); g.statedBasis.Valid() {
@@ -312,5 +311,5 @@ func (p *taxProblem) breakdown(sums []itemSum) (groups []*taxGroup, m misfit) {
 }
 
 func taxOn(basis, rate decimal.Decimal) decimal.Decimal {
-	return amounts.PercentOf(documents.NumberOf(basis), documents.NumberOf(rate)).Decimal()
+	return amounts.PercentOf(model.NumberOf(basis), model.NumberOf(rate)).Decimal()
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // stackedINVOIC returns an invoice whose lines of 1,000 each have the given TAX segments.
@@ -57,7 +57,7 @@ func TestTwoTaxesOnOneBaseAreReportedInsteadOfInventingLines(t *testing.T) {
 		"Mexico":             stackedINVOIC("1252.80", iva+"MOA+124:172.80'"+ieps+"MOA+124:80'", iva+ieps),
 	} {
 		s := invoicesIn(t, name, []byte(text))[0]
-		if slices.ContainsFunc(s.document.Detail.Findings, func(f documents.Finding) bool { return strings.HasPrefix(f.Code, "tax-") }) {
+		if slices.ContainsFunc(s.document.Detail.Findings, func(f model.Finding) bool { return strings.HasPrefix(f.Code, "tax-") }) {
 			t.Errorf("%s has the findings %+v", name, s.document.Detail.Findings)
 		}
 		r := completed(t, s.registered())

@@ -8,8 +8,8 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/codelist"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // maxUnitCode is the length of the longest unit codes.
@@ -35,7 +35,7 @@ var unitNames = map[string][]string{
 
 // unit returns the code of Recommendation 20 or 21 for a unit. raw is the code as sent, if the reader has converted it.
 // Unknown text becomes C62 and is kept in a note. An unknown code has an agreed meaning, so it needs a mapping.
-func (c *completion) unit(l *documents.Line, raw, code string) string {
+func (c *completion) unit(l *model.Line, raw, code string) string {
 	standard := ubl.UnitCode(c.format, code)
 	for _, from := range []string{raw, code, standard} {
 		if target, ok := c.mapped(Unit, from); ok {

@@ -10,6 +10,7 @@ import (
 	"iter"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/complete"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/payment"
@@ -88,7 +89,7 @@ func (s *Store) completeAll(ctx context.Context, refs documents.Refs) iter.Seq[c
 	}
 }
 
-func shipmentOf(d *documents.Document) *adapter.Shipment {
+func shipmentOf(d *model.Document) *adapter.Shipment {
 	s := &adapter.Shipment{}
 	if d.Detail.Despatch != nil {
 		s.Arrival = d.Detail.Despatch.EstimatedDelivery

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -82,7 +83,7 @@ func (s *Store) followAdvices(ctx context.Context, ids []string, attempt *projec
 				if err := json.Unmarshal(e.Body, &data); err != nil {
 					return fmt.Errorf("read event %s: %w", e.ID, err)
 				}
-				if data.Class == "" || data.Class == documents.ClassDespatch {
+				if data.Class == "" || data.Class == model.ClassDespatch {
 					concerned = append(concerned, documents.Ref{Partner: id, ID: data.Document})
 				}
 			}
@@ -106,8 +107,8 @@ func (s *Store) queueAdvices(ctx context.Context, tx pgx.Tx, b *pgx.Batch, refs 
 	}
 	slices.SortFunc(list, func(a, b documents.Stored) int { return slices.Compare(a.ID[:], b.ID[:]) }) // the lock order
 	for _, d := range list {
-		if d.Class != documents.ClassDespatch || d.Test || d.State != documents.StateLive ||
-			d.Document.Revision() == documents.RevisionCancel || shipment.IsReturn(d.TypeCode) {
+		if d.Class != model.ClassDespatch || d.Test || d.State != documents.StateLive ||
+			d.Document.Revision() == model.RevisionCancel || shipment.IsReturn(d.TypeCode) {
 			continue
 		}
 		p, err := s.partner(d.Partner)

@@ -14,11 +14,11 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/content"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // postingsOf returns the arguments of chain.Assign for the content of a hand-over. stored is the summary of the received
@@ -48,7 +48,7 @@ func postingsOf(in *adapter.Invoice, id uuid.UUID, stored *chain.Document) (*cha
 	}
 	if stored == nil {
 		d.TypeCode = s.TypeCode
-		d.GrossTotal, d.NetTotal = in.Total, documents.NumberOf(in.Total.Decimal().Sub(in.Tax.Decimal()))
+		d.GrossTotal, d.NetTotal = in.Total, model.NumberOf(in.Total.Decimal().Sub(in.Tax.Decimal()))
 		if s.Credit {
 			d.Effect = msgtype.Credit
 		}

@@ -10,10 +10,10 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestAnInvoiceIdentifiesItsVendorByTheTaxID(t *testing.T) {
@@ -51,7 +51,7 @@ func TestAnotherHandoverCountsOnceWhileTheERPMayHaveIt(t *testing.T) {
 		p := chain.Purchase{Order: &ledger.Order{}}
 		if c.inBooks {
 			p.Invoices = []*ledger.Invoice{{Handover: h.Ref.ID,
-				Lines: []ledger.InvoiceLine{{OrderLine: "a", Quantity: documents.NumberOf(decimal.NewFromInt(55))}}}}
+				Lines: []ledger.InvoiceLine{{OrderLine: "a", Quantity: model.NumberOf(decimal.NewFromInt(55))}}}}
 		}
 		if got := accountOf(p, []*Handover{h}, uuid.Max).Billed["a"].String(); got != c.want {
 			t.Errorf("%s: %s are billed, want %s", c.name, got, c.want)
@@ -65,7 +65,7 @@ func TestAnotherHandoverCountsOnceWhileTheERPMayHaveIt(t *testing.T) {
 func TestACreditForAnOversizedOrderIsReported(t *testing.T) {
 	item, hundred := ledger.Item{GTIN: "A"}, decimal.NewFromInt(100)
 	account := &chain.OrderAccount{Billed: map[string]decimal.Decimal{"a": hundred}}
-	account.Order = &ledger.Order{Number: "PO", Lines: []ledger.OrderLine{{ID: "a", Item: item, Quantity: documents.NumberOf(hundred)}}}
+	account.Order = &ledger.Order{Number: "PO", Lines: []ledger.OrderLine{{ID: "a", Item: item, Quantity: model.NumberOf(hundred)}}}
 	credit := &chain.Document{ID: uuid.Max, State: chain.Live, Class: msgtype.Invoice, Effect: msgtype.Credit,
 		Cites: []chain.Reference{{Class: msgtype.Invoice, Number: "RE-1"}}}
 	postings := []chain.Posting{{Part: ledger.Line, Item: item, Quantity: hundred.Neg(), Amount: hundred.Neg()}}
@@ -76,7 +76,7 @@ func TestACreditForAnOversizedOrderIsReported(t *testing.T) {
 }
 
 func TestAPriceCreditInTheERPLeavesItsGoodsBilled(t *testing.T) {
-	n := func(value int64) documents.Number { return documents.NumberOf(decimal.NewFromInt(value)) }
+	n := func(value int64) model.Number { return model.NumberOf(decimal.NewFromInt(value)) }
 	p := chain.Purchase{Order: &ledger.Order{Number: "PO", Lines: []ledger.OrderLine{{ID: "a", Quantity: n(100), Price: n(27)}}}}
 	for _, l := range [][2]int64{{100, 2770}, {-100, -70}, {-10, -270}} {
 		line := ledger.InvoiceLine{Order: "PO", OrderLine: "a", Quantity: n(l[0]), Net: n(l[1])}

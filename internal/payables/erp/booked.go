@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -231,14 +232,14 @@ type observation struct {
 
 func (h *Handover) observation() observation {
 	entry := h.Entry
-	entry.Total, entry.Tax = documents.Number{}, documents.Number{}
+	entry.Total, entry.Tax = model.Number{}, model.Number{}
 	entry.Confirmed = h.confirmed()
 	entry.Payment = cmp.Or(entry.Payment, adapter.PaymentAllowed)
 	return observation{h.State, entry, amountText(h.Entry.Total), amountText(h.Entry.Tax), h.Place, h.Rival, h.Absent, h.Misplaced, h.pollAt != nil}
 }
 
 // amountText returns an amount without trailing zeros, which may differ between two answers.
-func amountText(n documents.Number) string {
+func amountText(n model.Number) string {
 	if !n.Valid() {
 		return ""
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
@@ -110,22 +111,22 @@ func demandFor(d *documents.Stored, p *payment.Payment) demand {
 }
 
 // refOf describes a stored invoice by its content d, which may have been completed.
-func refOf(stored *documents.Stored, d *documents.Document, id uuid.UUID) adapter.Ref {
+func refOf(stored *documents.Stored, d *model.Document, id uuid.UUID) adapter.Ref {
 	r := adapter.Ref{Key: stored.Key, ID: id, Partner: stored.Partner, Supplier: d.Supplier.Name, Number: stored.Number,
 		Credit: stored.Balance == "credit", IssueDate: d.IssueDate, DueDate: d.DueDate, Currency: d.Currency,
 		Total: d.Totals.TaxInclusive, Tax: d.Totals.Tax}
-	if r.Advice = stored.Class == documents.ClassDespatch; r.Advice {
+	if r.Advice = stored.Class == model.ClassDespatch; r.Advice {
 		return r
 	}
 	if !r.Total.Valid() {
 		r.Total = d.Totals.Due()
 	} else if d.Totals.Rounding.Sign() != 0 {
-		r.Total = documents.NumberOf(r.Total.Decimal().Add(d.Totals.Rounding.Decimal()))
+		r.Total = model.NumberOf(r.Total.Decimal().Add(d.Totals.Rounding.Decimal()))
 	}
 	r.Overpaid = r.Credit && r.Total.Sign() > 0 && d.Totals.Due().Sign() < 0
 	if r.Total.Sign() < 0 {
-		if r.Total = documents.NumberOf(r.Total.Decimal().Neg()); r.Tax.Valid() {
-			r.Tax = documents.NumberOf(r.Tax.Decimal().Neg())
+		if r.Total = model.NumberOf(r.Total.Decimal().Neg()); r.Tax.Valid() {
+			r.Tax = model.NumberOf(r.Tax.Decimal().Neg())
 		}
 	}
 	return r

@@ -6,13 +6,14 @@ import (
 
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestEntryIsComparedWithTheInvoice(t *testing.T) {
-	amount := func(text string) documents.Number { return documents.NumberOf(decimal.RequireFromString(text)) }
+	amount := func(text string) model.Number { return model.NumberOf(decimal.RequireFromString(text)) }
 	for name, c := range map[string]struct {
 		entry adapter.Entry
 		want  Problem

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -259,7 +260,7 @@ func nextID(id uuid.UUID) uuid.UUID { return uuid.NewSHA1(id, []byte("again")) }
 // restore can remove.
 func chooseID(d *documents.Stored, taken []uuid.UUID) uuid.UUID {
 	id := d.Key
-	if d.Document.Revision() == documents.RevisionReplace || slices.Contains(taken, id) {
+	if d.Document.Revision() == model.RevisionReplace || slices.Contains(taken, id) {
 		id = uuid.NewSHA1(d.Key, []byte(d.MessageSHA256))
 	}
 	for slices.Contains(taken, id) {

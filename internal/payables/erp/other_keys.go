@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -49,17 +50,17 @@ func (r *run) otherKeys(ctx context.Context) (keys []uuid.UUID, err error) {
 		return nil, err
 	}
 	ids := resolved[0].Party.Identifiers
-	parties := []documents.Party{{Name: resolved[0].Party.Name}}
+	parties := []model.Party{{Name: resolved[0].Party.Name}}
 	if entry := resolved[0].Entry(); entry != nil {
 		ids = slices.Concat(ids, entry.Identifiers)
-		parties = append(parties, documents.Party{Name: entry.Name})
+		parties = append(parties, model.Party{Name: entry.Name})
 	}
 	for _, id := range ids {
-		parties = append(parties, documents.Party{TaxID: id}, documents.Party{ID: documents.Identifier{Value: id}})
+		parties = append(parties, model.Party{TaxID: id}, model.Party{ID: model.Identifier{Value: id}})
 	}
 	for _, party := range parties {
 		party.Role = "supplier"
-		d.Detail.Parties = []documents.Party{party}
+		d.Detail.Parties = []model.Party{party}
 		key := identity.Summarise(d).DocumentKey(identity.Owner{Organisation: p.Organisation, Partner: p.ID}, 0)
 		if key != r.ref.Key && !slices.Contains(keys, key) {
 			keys = append(keys, key)

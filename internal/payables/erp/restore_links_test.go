@@ -7,12 +7,13 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestADraftReturnsOnlyWhileItsOrderLineIsOpen(t *testing.T) {
-	number := func(n int64) documents.Number { return documents.NumberOf(decimal.NewFromInt(n)) }
+	number := func(n int64) model.Number { return model.NumberOf(decimal.NewFromInt(n)) }
 	for name, c := range map[string]struct {
 		line                  string
 		own, others, received int64 // of 100 ordered

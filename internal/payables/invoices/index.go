@@ -18,11 +18,11 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/projection"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/paymentchecks"
 	"github.com/edigw/edigw/internal/store/stagekey"
@@ -202,7 +202,7 @@ func describe(ctx context.Context, g *gateway.Gateway, p payload) error {
 		}
 		d := m.Document
 		if d == nil { // it could not be mapped
-			d = &documents.Document{Class: documents.ClassInvoice, MessageType: m.Type, Test: m.Test, Number: cmp.Or(m.Numbers...)}
+			d = &model.Document{Class: model.ClassInvoice, MessageType: m.Type, Test: m.Test, Number: cmp.Or(m.Numbers...)}
 		}
 		h := headerOf(d)
 		h.Test = stagekey.Is(p.MessageID) || h.Test

@@ -10,31 +10,30 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Header describes an invoice. Its amounts are negative for a credit.
 type Header struct {
-	Number       string           `json:"number,omitempty"`
-	Supplier     string           `json:"supplier,omitempty"`
-	TypeCode     string           `json:"type_code,omitempty"`
-	IssueDate    string           `json:"issue_date,omitempty"`
-	DueDate      string           `json:"due_date,omitempty"`
-	Order        string           `json:"order,omitempty"`
-	Currency     string           `json:"currency,omitempty"`
-	Total        documents.Number `json:"total,omitzero"` // including tax and rounding, as an ERP books it
-	Tax          documents.Number `json:"tax,omitzero"`
-	Due          documents.Number `json:"due,omitzero"`
-	Credit       bool             `json:"credit,omitempty"`
-	Test         bool             `json:"test,omitempty"`
-	Cancellation bool             `json:"cancellation,omitempty"`
+	Number       string       `json:"number,omitempty"`
+	Supplier     string       `json:"supplier,omitempty"`
+	TypeCode     string       `json:"type_code,omitempty"`
+	IssueDate    string       `json:"issue_date,omitempty"`
+	DueDate      string       `json:"due_date,omitempty"`
+	Order        string       `json:"order,omitempty"`
+	Currency     string       `json:"currency,omitempty"`
+	Total        model.Number `json:"total,omitzero"` // including tax and rounding, as an ERP books it
+	Tax          model.Number `json:"tax,omitzero"`
+	Due          model.Number `json:"due,omitzero"`
+	Credit       bool         `json:"credit,omitempty"`
+	Test         bool         `json:"test,omitempty"`
+	Cancellation bool         `json:"cancellation,omitempty"`
 }
 
-func headerOf(d *documents.Document) Header {
+func headerOf(d *model.Document) Header {
 	t := &d.Totals
 	h := Header{Number: d.Number, Supplier: d.Supplier.Name, TypeCode: d.TypeCode, IssueDate: d.IssueDate,
 		DueDate: d.DueDate, Order: d.OrderReference, Currency: strings.ToUpper(d.Currency), Test: d.Test,
-		Cancellation: d.Revision() == documents.RevisionCancel, Credit: model.EffectOfType(d) == msgtype.Credit}
+		Cancellation: d.Revision() == model.RevisionCancel, Credit: model.EffectOfType(d) == msgtype.Credit}
 	if h.Cancellation { // it repeats the amounts of another invoice
 		return h
 	}
@@ -54,11 +53,11 @@ func headerOf(d *documents.Document) Header {
 	return h
 }
 
-func negated(n documents.Number) documents.Number {
+func negated(n model.Number) model.Number {
 	if !n.Valid() {
 		return n
 	}
-	return documents.NumberOf(n.Decimal().Neg())
+	return model.NumberOf(n.Decimal().Neg())
 }
 
 // Invoice is an invoice or credit note with its status.
@@ -77,7 +76,7 @@ type Invoice struct {
 	Detail       string     // the text of its cause, or the note of its rejection
 	VendorNumber string
 	ERPNumber    string
-	BookedTotal  documents.Number // absent unless it is booked or paid
+	BookedTotal  model.Number // absent unless it is booked or paid
 
 	// Only a grouped list sets these.
 	Versions int      // including this one, and those that are held or were refused in a review

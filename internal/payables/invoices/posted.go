@@ -10,10 +10,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/paymentchecks"
 	"github.com/edigw/edigw/partners"
 )
@@ -62,10 +62,10 @@ var (
 func scanPosted(row pgx.CollectableRow) (*Invoice, error) {
 	var (
 		i                       Invoice
-		d                       documents.Document
+		d                       model.Document
 		note                    *string
 		reason, accepted, fault string
-		erpTotal                documents.Number
+		erpTotal                model.Number
 		reviewed                bool
 		steps                   []erp.Problem
 	)
@@ -77,7 +77,7 @@ func scanPosted(row pgx.CollectableRow) (*Invoice, error) {
 		&f.Cancelled, &f.Replaced, &f.Reported, &f.Unchecked, &f.SetAside,
 		&f.Payment, &f.Reason, &f.Attention, &f.Proposed, &reason, &i.VendorNumber, &note, &accepted,
 		&f.Handover, &f.Problem, &f.Entry, &f.Sent, &f.Absent, &fault, &i.ERPNumber, &erpTotal, &reviewed, &steps)
-	if err != nil || d.Class != documents.ClassInvoice {
+	if err != nil || d.Class != model.ClassInvoice {
 		return &i, err
 	}
 	i.Header = headerOf(&d)
@@ -111,7 +111,7 @@ func scanPosted(row pgx.CollectableRow) (*Invoice, error) {
 
 // bookedTotal returns the signed total of an invoice's entry. An ERP may report a credit without its sign, but a negative
 // total is always a credit, even if the invoice is not.
-func (h Header) bookedTotal(reported documents.Number) documents.Number {
+func (h Header) bookedTotal(reported model.Number) model.Number {
 	switch {
 	case !reported.Valid():
 		return h.Total

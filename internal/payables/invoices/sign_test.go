@@ -6,11 +6,11 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 func TestAmountsHaveTheSignOfTheirBooking(t *testing.T) {
-	number := func(n int64) documents.Number { return documents.NumberOf(decimal.NewFromInt(n)) }
+	number := func(n int64) model.Number { return model.NumberOf(decimal.NewFromInt(n)) }
 	for _, c := range []struct {
 		name, message, code       string
 		total, tax, due, reported int64
@@ -25,7 +25,7 @@ func TestAmountsHaveTheSignOfTheirBooking(t *testing.T) {
 		{"negative credit note", "INVOIC", "381", -119, -19, -119, 119, "-119 -19 -119 -119"},
 		{"negative XML credit note, handed over as a credit", "UBL-CREDITNOTE", "381", -119, -19, -119, 119, "-119 -19 -119 -119"},
 	} {
-		d := documents.Document{Class: documents.ClassInvoice, MessageType: c.message, TypeCode: c.code}
+		d := model.Document{Class: model.ClassInvoice, MessageType: c.message, TypeCode: c.code}
 		d.Totals.TaxInclusive, d.Totals.Tax, d.Totals.Payable = number(c.total), number(c.tax), number(c.due)
 		h := headerOf(&d)
 		if got := fmt.Sprint(h.Total, h.Tax, h.Due, h.bookedTotal(number(c.reported))); got != c.want {

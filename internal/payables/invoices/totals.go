@@ -9,15 +9,14 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Total is the number and the signed sum of the invoices with one status and currency.
 type Total struct {
 	Status, Currency string
 	Count            int
-	Amount           documents.Number // absent if none of them states one
-	Repeats          int              // how many of Count are not in Amount, because another version stands for their debt
+	Amount           model.Number // absent if none of them states one
+	Repeats          int          // how many of Count are not in Amount, because another version stands for their debt
 }
 
 // Totals adds up the matching invoices, in the order of Statuses, after the subtotals for Unbooked. If the filter has no

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -76,7 +77,7 @@ func ReadLinked(ctx context.Context, q pgrows.Querier, document documents.Ref) (
 				continue
 			}
 			linked.Orders[number] = append(linked.Orders[number], d)
-			if d.Class == documents.ClassInvoice && !d.Sent() {
+			if d.Class == model.ClassInvoice && !d.Sent() {
 				linked.Invoices = append(linked.Invoices, r)
 			}
 		}

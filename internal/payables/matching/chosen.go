@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -53,7 +54,7 @@ func readChoices(ctx context.Context, q pgrows.Querier, invoices documents.Refs)
 func (b *batch) applyChoices(ctx context.Context, docs []summary) error {
 	var orderless documents.Refs
 	for _, d := range docs {
-		if d.Bills() && !slices.ContainsFunc(d.References(), func(r chain.Reference) bool { return r.Class == documents.ClassOrder }) {
+		if d.Bills() && !slices.ContainsFunc(d.References(), func(r chain.Reference) bool { return r.Class == model.ClassOrder }) {
 			orderless = append(orderless, documents.Ref{Partner: d.partner, ID: d.ID})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -79,7 +80,7 @@ func ExpireOrders(ctx context.Context, tx pgx.Tx, s expiry.Sweep) ([]expiry.Coun
 func routesOfOrders(ctx context.Context, tx pgx.Tx, partners []string) (map[citation]bool, error) {
 	routes := map[citation]bool{}
 	order := summary{Document: &chain.Document{}}
-	order.Class = documents.ClassOrder
+	order.Class = model.ClassOrder
 	add := func() {
 		for _, r := range routesOf(order) {
 			routes[r] = true

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/buyer"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
@@ -142,9 +143,9 @@ func (b *batch) summariseStored(ctx context.Context, q pgrows.Querier, headers [
 			return nil, err
 		}
 	}
-	return docs, b.Recent.EachLine(ctx, q, all, func(id uuid.UUID, l *documents.Line) {
+	return docs, b.Recent.EachLine(ctx, q, all, func(id uuid.UUID, l *model.Line) {
 		if d := byID[id]; len(d.Lines) <= maxLines { // one more is enough to show that the chain is too large
-			d.Add([]documents.Line{*l})
+			d.Add([]model.Line{*l})
 		}
 	})
 }
@@ -214,7 +215,7 @@ func (b *batch) indexEarlier(ctx context.Context) error {
 		return nil
 	}
 	var citing documents.Refs
-	err := b.orders.EachCiting(ctx, b.tx, func(order documents.Ref, d *documents.Document) {
+	err := b.orders.EachCiting(ctx, b.tx, func(order documents.Ref, d *model.Document) {
 		if b.cache.docs[d.ID] == nil && chain.Includes(d.Class, d.TypeCode) && docnumber.Same(d.OrderReference, order.Number) {
 			citing = append(citing, documents.Ref{Partner: order.Partner, ID: d.ID})
 		}

@@ -31,6 +31,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
@@ -53,7 +54,7 @@ type Matcher struct {
 
 	Outbound *outbound.Store
 	// ReadSent maps the documents of an outbound message; see submit.Service.Read.
-	ReadSent func(ctx context.Context, m *outbound.Message, each func(index int, d *documents.Document) error) error
+	ReadSent func(ctx context.Context, m *outbound.Message, each func(index int, d *model.Document) error) error
 
 	Decisions DecisionReader
 	// Organisation, if not nil, provides the legal entities.

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/store/accounts"
@@ -143,11 +144,11 @@ func TestMismatchIsReportedOnceAndResolvedByACredit(t *testing.T) {
 	if err != nil || len(found.Documents) != 1 || found.Documents[0].Number != "INV-4" {
 		t.Errorf("search by finding: %+v, %v", found, err)
 	}
-	others := slices.DeleteFunc(r.document("INV-4").Detail.Findings, func(f documents.Finding) bool { return slices.Contains(chain.WarningCodes, f.Code) })
+	others := slices.DeleteFunc(r.document("INV-4").Detail.Findings, func(f model.Finding) bool { return slices.Contains(chain.WarningCodes, f.Code) })
 
 	r.step(trade{Type: "CREDIT", Number: "CN-1", Day: 5, Header: "RFF+IV:INV-4'", Quantity: 10})
 	equal(t, "events", r.events(), "match.mismatch INV-4, match.resolved INV-4")
-	equal(t, "remaining findings", append([]documents.Finding{}, r.document("INV-4").Detail.Findings...), others)
+	equal(t, "remaining findings", append([]model.Finding{}, r.document("INV-4").Detail.Findings...), others)
 	eventschema.Check(t, r.Pool)
 }
 
@@ -365,7 +366,7 @@ func TestSearchForOrdersReadsNoInvoices(t *testing.T) {
 		return n - before
 	}
 	rowsRead(`set local enable_seqscan = off`) // as in the gateway's sessions
-	r.Stock("acme", 300, func(int, *documents.Document) {})
+	r.Stock("acme", 300, func(int, *model.Document) {})
 	equal(t, "rows read with the first plan", rowsRead(`select`), 0)
 	equal(t, "rows read with statistics", rowsRead(`analyze document`), 0)
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // newPortalRig has a second partner in the supplier's organisation.
@@ -130,7 +130,7 @@ func TestReleasedInvoiceIsJudgedByTheTermsOfItsDate(t *testing.T) {
 
 func TestPurchaseFromTheERPJoinsTheChain(t *testing.T) {
 	r := newPortalRig(t)
-	n := func(value int64) documents.Number { return documents.NumberOf(decimal.NewFromInt(value)) }
+	n := func(value int64) model.Number { return model.NumberOf(decimal.NewFromInt(value)) }
 	p := chain.Purchase{ThreeWay: true, Order: &ledger.Order{Number: "PO-0001", Vendor: ledger.Vendor{Number: "7", TaxID: "9520001000034"},
 		Lines: []ledger.OrderLine{{ID: "17", Item: ledger.Item{GTIN: "9520000001018"}, Quantity: n(10), Price: n(10)}}}}
 	record := func(received int64, want chain.Result) {

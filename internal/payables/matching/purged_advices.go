@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
@@ -32,7 +33,7 @@ func RememberAdvices(ctx context.Context, tx pgx.Tx, refs documents.Refs) error 
 			return err
 		}
 		notes := map[uuid.UUID][]string{}
-		if err := chunk.EachLine(ctx, tx, func(id uuid.UUID, l *documents.Line) {
+		if err := chunk.EachLine(ctx, tx, func(id uuid.UUID, l *model.Line) {
 			notes[id] = append(notes[id], chain.DeliveriesOf(l)...)
 		}); err != nil {
 			return err

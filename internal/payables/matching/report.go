@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -57,7 +58,7 @@ func (b *batch) record(ctx context.Context, writes *linkWrites, c *comparison, l
 		if (o.Purged || o.TooLarge) && l.State == chain.Live {
 			l.Findings = keepWarnings(old.Findings, l.Findings)
 		}
-		invoice := l.Document.Class == documents.ClassInvoice
+		invoice := l.Document.Class == model.ClassInvoice
 		if invoice {
 			l.Result, l.Reason = chain.ResultOf(l.Result, l.Reason, l.Findings)
 		}
@@ -88,7 +89,7 @@ func (b *batch) record(ctx context.Context, writes *linkWrites, c *comparison, l
 		}
 		for _, d := range gone {
 			old := before[d.ID]
-			if d.Class == documents.ClassInvoice && !d.Sent() {
+			if d.Class == model.ClassInvoice && !d.Sent() {
 				changed = append(changed, documents.Ref{Partner: old.Partner, ID: d.ID})
 				settled = settled || chain.Exceeds(old.Findings)
 			}
@@ -196,10 +197,10 @@ func (b *batch) copyWarnings(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the warnings of invoices: %w", err)
 	}
-	warnings := map[uuid.UUID][]documents.Finding{}
+	warnings := map[uuid.UUID][]model.Finding{}
 	for _, r := range rows {
 		for _, f := range chain.Warnings(r.Findings) {
-			warnings[r.Document] = append(warnings[r.Document], documents.Finding{Severity: f.Severity, Code: f.Code, Message: f.Message})
+			warnings[r.Document] = append(warnings[r.Document], model.Finding{Severity: f.Severity, Code: f.Code, Message: f.Message})
 		}
 	}
 	// Deliveries and the purge also lock documents. Giving up before deadlock detection starts makes this transaction

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection"
@@ -187,7 +188,7 @@ func (m *Matcher) indexPage(ctx context.Context, backlog documents.Refs) (bool, 
 func (b *batch) citeEarlier(ctx context.Context, from documents.Refs, limit int) (documents.Refs, error) {
 	var citing documents.Refs
 	count, last := map[string]int{}, map[string]uuid.UUID{}
-	err := from.OrderCitations(ctx, b.tx, limit, func(partner string, d *documents.Document) {
+	err := from.OrderCitations(ctx, b.tx, limit, func(partner string, d *model.Document) {
 		if count[partner]++; count[partner] == limit {
 			last[partner] = d.ID
 		}

@@ -14,9 +14,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
 )
@@ -101,7 +101,7 @@ func (m *Matcher) summariseSent(ctx context.Context, messages []*sentMessage, fl
 		if !s.isNew {
 			continue
 		}
-		err := m.ReadSent(ctx, s.Message, func(index int, whole *documents.Document) error {
+		err := m.ReadSent(ctx, s.Message, func(index int, whole *model.Document) error {
 			if !chain.Includes(whole.Class, whole.TypeCode) {
 				return nil
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection"
@@ -66,7 +67,7 @@ func readCitedOrders(ctx context.Context, q pgrows.Querier, headers []documents.
 	var citing documents.Refs
 	for _, h := range headers {
 		numbers[h.ID] = map[string]bool{}
-		if h.Class == documents.ClassOrder {
+		if h.Class == model.ClassOrder {
 			add(h.ID, cmp.Or(h.OrderReference, h.Number))
 			continue
 		}
@@ -74,7 +75,7 @@ func readCitedOrders(ctx context.Context, q pgrows.Querier, headers []documents.
 		citing = append(citing, documents.Ref{Partner: h.Partner, ID: h.ID})
 	}
 	if len(citing) > 0 {
-		if err := citing.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) { add(id, l.OrderReference) }); err != nil {
+		if err := citing.EachLine(ctx, q, func(id uuid.UUID, l *model.Line) { add(id, l.OrderReference) }); err != nil {
 			return nil, err
 		}
 	}
@@ -232,7 +233,7 @@ func (b *batch) readUsableCandidates(ctx context.Context, list []*comparison) (m
 	omitted := map[uuid.UUID]bool{}
 	for _, candidates := range found {
 		for _, d := range candidates {
-			if d.class == "" || d.class == documents.ClassInvoice && !d.sent && !strings.HasPrefix(d.partner, booksPrefix) {
+			if d.class == "" || d.class == model.ClassInvoice && !d.sent && !strings.HasPrefix(d.partner, booksPrefix) {
 				earlier = append(earlier, documents.Ref{Partner: d.partner, ID: d.id})
 				omitted[d.id] = true
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection"
@@ -56,7 +57,7 @@ func (s Store) OfDocument(ctx context.Context, d *documents.Stored) (*Chains, er
 	if err != nil {
 		return nil, fmt.Errorf("read the chain of document %s: %w", d.ID, err)
 	}
-	if d.Class == documents.ClassInvoice {
+	if d.Class == model.ClassInvoice {
 		verdicts, err := Verdicts(ctx, s.Pool, []documents.Stored{*d})
 		if err != nil {
 			return nil, err
@@ -135,7 +136,7 @@ func (s Store) readOrder(ctx context.Context, o *Order, wanted []uuid.UUID) (err
 	scan := func(row pgx.CollectableRow) (chain.Link, error) {
 		l := chain.Link{Document: &chain.Document{}, Order: o.ID}
 		err := row.Scan(l.Document, &l.State, &l.Findings, &l.Totals, &l.Result, &l.Reason, &o.Count)
-		if l.Document.Class == documents.ClassInvoice {
+		if l.Document.Class == model.ClassInvoice {
 			l.Result, l.Reason = chain.ResultOf(l.Result, l.Reason, l.Findings)
 		}
 		return l, err

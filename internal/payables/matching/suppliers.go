@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -30,7 +30,7 @@ func (dir directory) organisation(partner string) string {
 }
 
 // sellerOf returns the supplier of a document that was exchanged with a partner.
-func (dir directory) sellerOf(partner string, d *documents.Document) *chain.Seller {
+func (dir directory) sellerOf(partner string, d *model.Document) *chain.Seller {
 	c := suppliers.PartyOf(d)
 	s := &chain.Seller{Name: c.Name, VAT: c.VAT, Identifiers: c.Identifiers, VendorNumbers: c.VendorNumbers}
 	if c.Empty() {
@@ -57,7 +57,7 @@ const routeClass = "route"
 
 func routesOf(d summary) (list []citation) {
 	s := d.Seller
-	if d.Class != documents.ClassOrder || s == nil {
+	if d.Class != model.ClassOrder || s == nil {
 		return nil
 	}
 	claim := identity.Claim{Name: s.Name, Identifiers: slices.Concat(s.Identifiers, s.Sender), VendorNumbers: s.VendorNumbers}

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
@@ -169,7 +170,7 @@ func (x *investigation) findUnread(ctx context.Context) error {
 	}
 	var reads pgx.Batch
 	documents.QueueCandidates(&reads, forms, func(i int, c *documents.Candidate) {
-		if u := citing[i]; c.Class == documents.ClassOrder && !isLookalike(c, numbers[i], forms[i]) && x.concerns(u, c) {
+		if u := citing[i]; c.Class == model.ClassOrder && !isLookalike(c, numbers[i], forms[i]) && x.concerns(u, c) {
 			u.doubt(c.Number, "it has not been compared with order %s yet", c.Number)
 		}
 	})

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
@@ -64,7 +65,7 @@ func readLineDeliveries(ctx context.Context, q pgrows.Querier, invoices []*Unlin
 		byID[u.Invoice.ID] = maps.Clone(u.onRecord)
 		cited = append(cited, byID[u.Invoice.ID])
 	}
-	return cited, refs.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) {
+	return cited, refs.EachLine(ctx, q, func(id uuid.UUID, l *model.Line) {
 		for _, number := range chain.DeliveriesOf(l) {
 			byID[id][number] = false
 		}
@@ -149,19 +150,19 @@ func (x *investigation) findAdvices(ctx context.Context) error {
 }
 
 // mayBill reports whether d is a despatch advice whose type and date fit u.
-func (u *Unlinked) mayBill(d *documents.Document) bool {
-	announcesGoods := d.Class == documents.ClassDespatch && !shipment.IsReturn(d.TypeCode)
+func (u *Unlinked) mayBill(d *model.Document) bool {
+	announcesGoods := d.Class == model.ClassDespatch && !shipment.IsReturn(d.TypeCode)
 	numberReused := u.Released && chain.TooLateFor(d.IssueDate, u.Invoice.IssueDate)
 	return announcesGoods && !numberReused && WithinAYear(d.IssueDate, u.Invoice.IssueDate)
 }
 
-func (u *Unlinked) addAdvice(ref documents.Ref, header *documents.Document) {
+func (u *Unlinked) addAdvice(ref documents.Ref, header *model.Document) {
 	u.advices = append(u.advices, ref)
 	u.names = append(u.names, AdviceNames(header)...)
 }
 
 // AdviceNames returns the number, the delivery notes and the bills of lading in the header of a despatch advice.
-func AdviceNames(advice *documents.Document) []string {
+func AdviceNames(advice *model.Document) []string {
 	summary := chain.Summarise(advice)
 	return slices.Concat(summary.Deliveries, summary.Consignment.Ladings, []string{advice.Number})
 }

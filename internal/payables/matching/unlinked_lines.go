@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -148,11 +149,11 @@ func compareLines(ctx context.Context, q pgrows.Querier, cases []lineCase) ([]li
 // addLines adds the lines of the documents to their summaries, and removes the summaries for which there is no room.
 func addLines(ctx context.Context, q pgrows.Querier, all documents.Refs, summaries map[uuid.UUID]*chain.Document) error {
 	lines := 0
-	return all.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) {
+	return all.EachLine(ctx, q, func(id uuid.UUID, l *model.Line) {
 		if lines++; lines > maxLines {
 			delete(summaries, id)
 		} else if d := summaries[id]; d != nil {
-			d.Add([]documents.Line{*l})
+			d.Add([]model.Line{*l})
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -39,8 +40,8 @@ func (x *investigation) findLoads(ctx context.Context) error {
 		return nil
 	}
 	advices := map[documents.Ref]documents.Refs{}
-	if err := orders.EachCiting(ctx, x.tx, func(order documents.Ref, d *documents.Document) {
-		if d.Class == documents.ClassDespatch && !shipment.IsReturn(d.TypeCode) && docnumber.Same(order.Number, d.OrderReference) {
+	if err := orders.EachCiting(ctx, x.tx, func(order documents.Ref, d *model.Document) {
+		if d.Class == model.ClassDespatch && !shipment.IsReturn(d.TypeCode) && docnumber.Same(order.Number, d.OrderReference) {
 			advices[order] = append(advices[order], documents.Ref{Partner: order.Partner, ID: d.ID})
 		}
 	}); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -147,16 +148,16 @@ func readVerdicts(ctx context.Context, q documents.Querier, invoices []documents
 	listed := map[documents.Ref]bool{}
 	err = eachCited(ctx, q, invoices, func(id uuid.UUID, r chain.Reference) {
 		switch numbers := spellings[id]; {
-		case r.Class == documents.ClassOrder && !numbers.Has(storedNumber(r.Number)):
+		case r.Class == model.ClassOrder && !numbers.Has(storedNumber(r.Number)):
 			if ref := (documents.Ref{ID: id, Number: r.Number}); !listed[ref] {
 				listed[ref] = true
 				unknown[id] = append(unknown[id], r.Number)
 			}
 			consider(id, Verdict{Result: chain.OrderUnknown, Order: r.Number, Reason: fmt.Sprintf("order %s is not on record", r.Number)})
-		case r.Class == documents.ClassDespatch && linked[id] != nil:
+		case r.Class == model.ClassDespatch && linked[id] != nil:
 			consider(id, Verdict{Result: chain.OrderUnknown,
 				Reason: fmt.Sprintf("the order of despatch advice %s is not on record", r.Number)})
-		case r.Class == documents.ClassDespatch:
+		case r.Class == model.ClassDespatch:
 			v := verdicts[id]
 			v.delivery = r.Number
 			verdicts[id] = v
@@ -223,7 +224,7 @@ func eachCited(ctx context.Context, q documents.Querier, invoices []documents.St
 		d := &invoices[i]
 		if d.OrderReference != "" {
 			known[d.ID] = true
-			visit(d.ID, chain.Reference{Class: documents.ClassOrder, Number: d.OrderReference})
+			visit(d.ID, chain.Reference{Class: model.ClassOrder, Number: d.OrderReference})
 		}
 	}
 	var id uuid.UUID
@@ -248,9 +249,9 @@ func eachCited(ctx context.Context, q documents.Querier, invoices []documents.St
 	if err != nil || len(refs) == 0 {
 		return err
 	}
-	return refs.EachLine(ctx, q, func(id uuid.UUID, l *documents.Line) {
+	return refs.EachLine(ctx, q, func(id uuid.UUID, l *model.Line) {
 		if l.OrderReference != "" {
-			visit(id, chain.Reference{Class: documents.ClassOrder, Number: l.OrderReference})
+			visit(id, chain.Reference{Class: model.ClassOrder, Number: l.OrderReference})
 		}
 	})
 }

@@ -13,9 +13,9 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/due"
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/books"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // BooksEvidence holds the ERP's records that bear on the invoice.
@@ -231,7 +231,7 @@ func (a *assessment) agreedDays(x *Payment, e *Evidence) int {
 // receiptDeadline returns the end of an invoice's wait for its goods. days applies unless its own terms give a date.
 func receiptDeadline(e *Evidence, days int) time.Time {
 	d := &e.Invoice.Document
-	terms := due.Of(due.Input{Document: d, Lines: d.Lines, Format: documents.FormatOf(d.MessageType), Received: e.Invoice.ReceivedAt})
+	terms := due.Of(due.Input{Document: d, Lines: d.Lines, Format: model.FormatOf(d.MessageType), Received: e.Invoice.ReceivedAt})
 	if day, err := time.Parse(time.DateOnly, terms.First()); err == nil {
 		return day.Add(-receiptLead)
 	}

@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // collectedMeans names the payment means (UNTDID 4461) with which the supplier gets its money without
@@ -51,7 +51,7 @@ var (
 
 // NoTransfer returns how an invoice is paid if a transfer would pay it twice: card, direct_debit, cash, online or
 // other_means. Otherwise it returns "". d needs its detail.
-func NoTransfer(d *documents.Document) string { return collectionOf(d).means }
+func NoTransfer(d *model.Document) string { return collectionOf(d).means }
 
 // collection says how an invoice is paid without a transfer.
 type collection struct {
@@ -60,7 +60,7 @@ type collection struct {
 	basis   string // of an uncertain means: the codes, "mandate", or the words of the sentence
 }
 
-func collectionOf(d *documents.Document) collection {
+func collectionOf(d *model.Document) collection {
 	if d.Effect() == string(msgtype.Credit) {
 		return collection{}
 	}

@@ -123,7 +123,7 @@ func digestOfFacts(facts []any) string {
 // isCredit reports whether the invoice is certain to cost nothing.
 func (e *Evidence) isCredit() bool { return e.Invoice.Effect() == string(msgtype.Credit) }
 
-func (e *Evidence) finding(code string) *documents.Finding {
+func (e *Evidence) finding(code string) *model.Finding {
 	for i, f := range e.Invoice.Detail.Findings {
 		if f.Code == code {
 			return &e.Invoice.Detail.Findings[i]

@@ -25,8 +25,8 @@ const account = "DE89370400440532013000"
 func clean() *Evidence {
 	d := &documents.Stored{Partner: "acme"}
 	d.Class, d.TypeCode, d.Function, d.MessageType = "invoice", "380", "9", "INVOIC D.96A"
-	d.Totals.Payable = documents.NumberOf(decimal.NewFromInt(119))
-	d.Detail.Parties = []documents.Party{{Role: "supplier", Name: "Acme", Accounts: []documents.Account{{Account: account}}}}
+	d.Totals.Payable = model.NumberOf(decimal.NewFromInt(119))
+	d.Detail.Parties = []model.Party{{Role: "supplier", Name: "Acme", Accounts: []model.Account{{Account: account}}}}
 	return &Evidence{Invoice: d, Register: suppliers.Match{Outcome: suppliers.NoRegister}, Buyer: Trusted,
 		PayeeEvidence: PayeeEvidence{Account: Trusted, Payee: Trusted},
 		OrderEvidence: OrderEvidence{Order: chain.NoOrder}}
@@ -34,7 +34,7 @@ func clean() *Evidence {
 
 func withFinding(severity, code string) func(*Evidence) {
 	return func(e *Evidence) {
-		e.Invoice.Detail.Findings = append(e.Invoice.Detail.Findings, documents.Finding{Severity: severity, Code: code, Message: code})
+		e.Invoice.Detail.Findings = append(e.Invoice.Detail.Findings, model.Finding{Severity: severity, Code: code, Message: code})
 	}
 }
 
@@ -57,7 +57,7 @@ func registered(outcome suppliers.Outcome, accounts ...string) func(*Evidence) {
 func unchecked(lines int64) func(*Evidence) {
 	return func(e *Evidence) {
 		withFinding("note", "check-skipped")(e)
-		e.Invoice.Totals.Lines = documents.NumberOf(decimal.NewFromInt(lines))
+		e.Invoice.Totals.Lines = model.NumberOf(decimal.NewFromInt(lines))
 	}
 }
 
@@ -77,9 +77,9 @@ func TestCumulativeInvoiceIsBlockedWhileItAsksForMoney(t *testing.T) {
 		want                string
 	}{{100, 0, 100, PossibleDuplicate}, {100, 40, 100, PossibleDuplicate}, {100, 40, 60, TotalsUnverified}, {100, 100, 0, ""}, {100, 120, -20, ""}} {
 		for _, typeCode := range []string{"211", "218", "875", "876", "877", "x12:PA"} {
-			e, n := clean(), func(value int64) documents.Number { return documents.NumberOf(decimal.NewFromInt(value)) }
+			e, n := clean(), func(value int64) model.Number { return model.NumberOf(decimal.NewFromInt(value)) }
 			e.Order, e.Invoice.TypeCode = chain.Matched, typeCode
-			e.Invoice.Totals = documents.Totals{TaxInclusive: n(c.gross), Prepaid: n(c.prepaid), Payable: n(c.due)}
+			e.Invoice.Totals = model.Totals{TaxInclusive: n(c.gross), Prepaid: n(c.prepaid), Payable: n(c.due)}
 			if status, reasons := Decide(e); (status == Released) != (c.want == "") || strings.Join(codesOf(reasons), " ") != c.want {
 				t.Errorf("type %s, %+v: %s with %v", typeCode, c, status, reasons)
 			}
@@ -88,7 +88,7 @@ func TestCumulativeInvoiceIsBlockedWhileItAsksForMoney(t *testing.T) {
 }
 
 func withFactor(e *Evidence) {
-	e.Invoice.Detail.Parties = append(e.Invoice.Detail.Parties, documents.Party{Role: "payee", Name: "Fernlow Factoring"})
+	e.Invoice.Detail.Parties = append(e.Invoice.Detail.Parties, model.Party{Role: "payee", Name: "Fernlow Factoring"})
 	e.Payee = Unconfirmed
 }
 
@@ -120,7 +120,7 @@ var faults = []struct {
 	{"another buyer", func(e *Evidence) { e.Buyer = Unconfirmed }, UnexpectedBuyer},
 	{"unknown type", func(e *Evidence) { e.Invoice.TypeCode = "999" }, UnknownEffect},
 	{"wrong total", withFinding("warning", "invoice-total"), TotalsDiffer},
-	{"no total", func(e *Evidence) { e.Invoice.Totals = documents.Totals{} }, TotalsUnverified},
+	{"no total", func(e *Evidence) { e.Invoice.Totals = model.Totals{} }, TotalsUnverified},
 	{"unlisted warning", withFinding("warning", "added-in-a-later-release"), OtherWarning},
 }
 
@@ -202,7 +202,7 @@ func TestOwnSalesAndProvisionalInvoicesGetNoStatus(t *testing.T) {
 	for codes, want := range map[[2]string]bool{{"380", "9"}: true, {"380", "999"}: true, {"389", "9"}: false,
 		{"389", "999"}: false, {"261", ""}: false, {"471", "5"}: false, {"380", "46"}: false} {
 		d := &documents.Stored{State: documents.StateLive}
-		d.Class, d.TypeCode, d.Function = documents.ClassInvoice, codes[0], codes[1]
+		d.Class, d.TypeCode, d.Function = model.ClassInvoice, codes[0], codes[1]
 		if Assessed(d) != want {
 			t.Errorf("type and function %v: want assessed = %t", codes, want)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
@@ -29,7 +30,7 @@ type importProbe struct {
 
 // probesFor returns the keys of a number for an issuer, which may also be empty or identity.AnyIssuer.
 func probesFor(d *documents.Stored, number, issuer string) (probes []importProbe) {
-	f := documents.Former{Class: d.Class, TypeCode: d.TypeCode, Number: number, IssueDate: d.IssueDate}
+	f := model.Former{Class: d.Class, TypeCode: d.TypeCode, Number: number, IssueDate: d.IssueDate}
 	keys := identity.ResemblanceKeys(f.Class, f.TypeCode, number, f.IssueDate, false, issuer)
 	switch f.Issuer.Value = issuer; issuer { // earlier releases stored only these
 	case identity.AnyIssuer:

@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/convention"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
@@ -154,9 +155,9 @@ func buildBills(ctx context.Context, q pgrows.Querier, recent *documents.Recent,
 		headers[d.ID] = d
 		builders[d.ID] = billing.NewBuilder(&header)
 	}
-	addLine := func(id uuid.UUID, l *documents.Line) {
+	addLine := func(id uuid.UUID, l *model.Line) {
 		if d := headers[id]; l.Detail != nil {
-			line := documents.Document{Class: d.Class, MessageType: d.MessageType, Lines: []documents.Line{*l}}
+			line := model.Document{Class: d.Class, MessageType: d.MessageType, Lines: []model.Line{*l}}
 			convention.Reapply(&line, byID[d.Partner].Policy.Roles)
 		}
 		builders[id].Add(l)

@@ -60,12 +60,12 @@ func (a *assessment) addHorizonEvidence(x *Payment, e *Evidence) {
 		}
 		isOld := d.IssueDate == "" || h.covers(earliest)
 		switch h.Class {
-		case documents.ClassInvoice:
+		case model.ClassInvoice:
 			known := a.similar[d.ID].lastCited > h.LastDay
 			invoices = invoices || isOld || len(citedNumbers(d)) > 0 && !known && h.mayCover(d, "invoice")
-		case documents.ClassOrder:
+		case model.ClassOrder:
 			orders = orders || unlinked && (isOld || e.Order == chain.OrderUnknown && h.mayCover(d, "order"))
-		case documents.ClassDespatch:
+		case model.ClassDespatch:
 			orders = orders || unlinked && isOld
 		case classRecords:
 			if x.Status == Blocked && h.RecordedAt.After(x.ReceivedAt) {

@@ -15,7 +15,9 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/debt"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -60,7 +62,7 @@ func (m *memory) receive(payloads ...string) {
 				return fault
 			}
 			return f.Scan(p, ic, reading, func(i int, b *edi.Body) error {
-				d, findings := documents.Map(ic, i, b, nil)
+				d, findings := readers.Map(ic, i, b, nil)
 				if d == nil {
 					return findings[0]
 				}
@@ -91,15 +93,15 @@ func (m *memory) receiveFiles(pattern string) {
 	}
 }
 
-func (m *memory) add(d *documents.Document) {
+func (m *memory) add(d *model.Document) {
 	binary.BigEndian.PutUint64(d.ID[8:], uint64(len(m.trade)+1)) // IDs sort by arrival
 	m.trade = append(m.trade, chain.Summarise(d))
 	switch d.Class {
-	case documents.ClassOrder:
+	case model.ClassOrder:
 		if !slices.Contains(m.orders, d.Number) {
 			m.orders = append(m.orders, d.Number)
 		}
-	case documents.ClassInvoice:
+	case model.ClassInvoice:
 		x := &remembered{Payment: &Payment{Document: d.ID, Number: d.Number, Amount: d.Totals.Due(), Status: Pending},
 			stored: &documents.Stored{Live: true, Revision: 1, Document: *d}, bill: billing.Of(d)}
 		m.invoices = append(m.invoices, x)
@@ -206,7 +208,7 @@ func (m *memory) evidenceOf(x *remembered, links []chain.Link) *Evidence {
 // balance adds x to the invoices that count before it, against all despatch advices. ids has the documents of e.Known.
 func (m *memory) balance(x *remembered, e *Evidence, ids map[*billing.Bill]uuid.UUID) chain.Balance {
 	summaryOf := func(id uuid.UUID) *chain.Document { return m.trade[binary.BigEndian.Uint64(id[8:])-1] }
-	advices := slices.DeleteFunc(slices.Clone(m.trade), func(d *chain.Document) bool { return d.Class != documents.ClassDespatch })
+	advices := slices.DeleteFunc(slices.Clone(m.trade), func(d *chain.Document) bool { return d.Class != model.ClassDespatch })
 	if len(advices) == 0 {
 		return chain.Balance{}
 	}

@@ -118,7 +118,7 @@ func checkPayee(e *Evidence) (reasons []Reason) {
 func sameName(a, b string) bool { return identity.NormalName(a) == identity.NormalName(b) }
 
 // remitTo returns the postal address of the payee, or "".
-func remitTo(d *documents.Document) string {
+func remitTo(d *model.Document) string {
 	for _, p := range d.Detail.Parties {
 		if p.Role == "payee" && len(p.Street)+len(p.Address) > 0 {
 			return strings.TrimSpace(strings.Join(slices.Concat(p.Street, p.Address, []string{p.City}), " "))
@@ -150,7 +150,7 @@ func (k *knowledge) addPayeeEvidence(p *partners.Partner, c claims, e *Evidence,
 
 // KnownAccounts reports whether the accounts of an invoice, which need not be stored, are known for its supplier. It
 // applies the checks of a received invoice, except that a supplier's first invoice does not vouch for itself.
-func (s *Store) KnownAccounts(ctx context.Context, p *partners.Partner, d *documents.Document) (bool, error) {
+func (s *Store) KnownAccounts(ctx context.Context, p *partners.Partner, d *model.Document) (bool, error) {
 	if p.PaymentChecksOff {
 		return s.seenAccounts(ctx, p, d)
 	}
@@ -159,7 +159,7 @@ func (s *Store) KnownAccounts(ctx context.Context, p *partners.Partner, d *docum
 }
 
 // JudgeAccounts implements gateway.Gateway.JudgeAccounts by the same rule. It does not decide for an unknown supplier.
-func JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document) (known, decided bool, err error) {
+func JudgeAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *model.Document) (known, decided bool, err error) {
 	e, decided, err := lookUpAccounts(ctx, q, p, d, time.Now())
 	return err == nil && e.hasKnownAccounts(), decided, err
 }
@@ -168,7 +168,7 @@ func (e *Evidence) hasKnownAccounts() bool {
 	return len(e.unknownAccounts(factsOf(&e.Invoice.Document).Accounts())) == 0 && len(e.MovedAccounts) == 0
 }
 
-func lookUpAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *documents.Document, now time.Time,
+func lookUpAccounts(ctx context.Context, q documents.Querier, p *partners.Partner, d *model.Document, now time.Time,
 ) (e *Evidence, supplierKnown bool, err error) {
 	resolved, err := suppliers.Resolve(ctx, q, []suppliers.Query{suppliers.QueryFor(p, d)})
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/approval"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -120,9 +121,9 @@ type Payment struct {
 	Key      uuid.UUID // the document key
 
 	Number, Supplier, Currency string
-	Amount                     documents.Number // negative for a credit
-	ReceivedAt                 time.Time        // when its document was posted
-	LegalEntity                string           // the ID of the buyer, unless that is the organisation itself
+	Amount                     model.Number // negative for a credit
+	ReceivedAt                 time.Time    // when its document was posted
+	LegalEntity                string       // the ID of the buyer, unless that is the organisation itself
 
 	Status      Status
 	Since       time.Time
@@ -180,7 +181,7 @@ func (p *Payment) NeedsConfirmation() bool {
 func Assessed(d *documents.Stored) bool {
 	effect := cmp.Or(d.Balance, d.Effect()) // Balance is also right for a document that was read without its detail
 	return effect != "" && !slices.Contains(unpaidEffects, effect) && !d.Test && d.State == documents.StateLive &&
-		d.Document.Revision() != documents.RevisionCancel
+		d.Document.Revision() != model.RevisionCancel
 }
 
 // unpaidEffects are the effects of documents that ask the organisation for nothing. Any other effect gets a status.

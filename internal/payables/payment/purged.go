@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/books"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -94,19 +95,19 @@ func Forget(ctx context.Context, tx pgx.Tx, refs documents.Refs, off map[string]
 
 // purgedInvoice is a row of the table payment_purged.
 type purgedInvoice struct {
-	Document    uuid.UUID        `json:"document_id"`
-	Partner     string           `json:"partner_id"`
-	Key         uuid.UUID        `json:"document_key"`
-	Number      string           `json:"number"`
-	Amount      documents.Number `json:"amount,omitzero"`
-	ReceivedAt  time.Time        `json:"received_at"`
-	Live        bool             `json:"live"`
-	Creditable  bool             `json:"creditable"`
-	Status      Status           `json:"status"`
-	WasReleased bool             `json:"was_released"`
-	Duplicate   bool             `json:"duplicate"`
-	RejectedAt  *time.Time       `json:"rejected_at"`
-	RejectedBy  string           `json:"rejected_by"`
+	Document    uuid.UUID    `json:"document_id"`
+	Partner     string       `json:"partner_id"`
+	Key         uuid.UUID    `json:"document_key"`
+	Number      string       `json:"number"`
+	Amount      model.Number `json:"amount,omitzero"`
+	ReceivedAt  time.Time    `json:"received_at"`
+	Live        bool         `json:"live"`
+	Creditable  bool         `json:"creditable"`
+	Status      Status       `json:"status"`
+	WasReleased bool         `json:"was_released"`
+	Duplicate   bool         `json:"duplicate"`
+	RejectedAt  *time.Time   `json:"rejected_at"`
+	RejectedBy  string       `json:"rejected_by"`
 }
 
 // purgedRecord returns the record of an invoice. x is nil if it has no status.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection/lost"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -49,9 +50,9 @@ type Record struct {
 	By        string    `json:"by,omitempty"`
 	Until     time.Time `json:"until,omitzero"` // it does not concern invoices that are received later
 
-	Number string           `json:"number,omitempty"`
-	Date   string           `json:"issue_date,omitempty"`
-	Amount documents.Number `json:"amount,omitzero"`
+	Number string       `json:"number,omitempty"`
+	Date   string       `json:"issue_date,omitempty"`
+	Amount model.Number `json:"amount,omitzero"`
 
 	Organisation string    `json:"organisation,omitempty"`
 	LegalEntity  *string   `json:"legal_entity,omitempty"` // earlier releases recorded none

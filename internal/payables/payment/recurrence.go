@@ -54,7 +54,7 @@ func mayBeOrdinary(d *documents.Stored) bool {
 	kind, function := msgtype.MeaningOf(d.TypeCode), msgtype.FunctionOf(d.Function)
 	ordinaryType := kind.Name == "" || kind.Effect != msgtype.Unknown || ordinaryTypes.Has(d.TypeCode)
 	ordinaryFunction := function.Name == "" || function.Stage == msgtype.Final || ordinaryFunctions.Has(d.Function)
-	changesAnother := kind.Is(msgtype.Corrective) || d.Document.Revision() != documents.RevisionOriginal || d.Supersedes != nil
+	changesAnother := kind.Is(msgtype.Corrective) || d.Document.Revision() != model.RevisionOriginal || d.Supersedes != nil
 	return ordinaryType && ordinaryFunction && !changesAnother
 }
 
@@ -64,7 +64,7 @@ func (e *Evidence) effectFacts(finding string) []any {
 	if !mayBeOrdinary(d) {
 		return nil
 	}
-	return []any{finding, documents.FormatOf(d.MessageType), d.TypeCode, d.Function, d.Totals.Due().Sign()}
+	return []any{finding, model.FormatOf(d.MessageType), d.TypeCode, d.Function, d.Totals.Due().Sign()}
 }
 
 // priceFacts are nil unless the invoice exceeds its order only by the prices that the findings name.
@@ -110,7 +110,7 @@ const maxLinesAdded = 1000
 
 func (a *assessment) addRecurrenceEvidence(ctx context.Context, x *Payment, e *Evidence) error {
 	e.Orders = a.verdicts[x.Document].Orders
-	contradicts := func(f documents.Finding) bool { return slices.Contains(subtotalFindings, f.Code) }
+	contradicts := func(f model.Finding) bool { return slices.Contains(subtotalFindings, f.Code) }
 	if x.WasReleased || e.Invoice.LineCount > maxLinesAdded || !slices.ContainsFunc(e.Invoice.Detail.Findings, contradicts) {
 		return nil
 	}
@@ -123,12 +123,12 @@ func (a *assessment) addRecurrenceEvidence(ctx context.Context, x *Payment, e *E
 }
 
 // isWithinParts reports whether an invoice asks for something, and for no more than its lines, charges and taxes add up to.
-func isWithinParts(d *documents.Document) bool {
+func isWithinParts(d *model.Document) bool {
 	c := amounts.Calculate(d, amounts.Check)
 	if c.MixedCurrencies || len(d.Lines) == 0 || d.Totals.Due().Sign() <= 0 {
 		return false
 	}
-	var tax documents.Number
+	var tax model.Number
 	for i := range c.Taxes {
 		amount, _ := amounts.TaxAmountOf(&c.Taxes[i])
 		tax = model.Add(tax, amount)

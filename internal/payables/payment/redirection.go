@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
@@ -14,7 +15,7 @@ import (
 // AccountHistory reports whether the supplier of an invoice, which need not be stored, is known, and whether the invoice's
 // accounts are trusted for that supplier. If the payment checks do not know the supplier, an account is trusted if an earlier
 // invoice has stated it without the finding new-bank-account.
-func (s *Store) AccountHistory(ctx context.Context, p *partners.Partner, d *documents.Document) (supplierKnown, trusted bool, err error) {
+func (s *Store) AccountHistory(ctx context.Context, p *partners.Partner, d *model.Document) (supplierKnown, trusted bool, err error) {
 	if !p.PaymentChecksOff {
 		e, known, err := lookUpAccounts(ctx, s.Pool, p, d, s.Now())
 		if err != nil || known {
@@ -43,7 +44,7 @@ type Redirection struct {
 }
 
 // RedirectionFrom compares the payment details of d with those of its original. Details that d omits do not count.
-func RedirectionFrom(original, d *documents.Document) (r Redirection) {
+func RedirectionFrom(original, d *model.Document) (r Redirection) {
 	before, after := factsOf(original), factsOf(d)
 	known := map[[2]string]bool{}
 	for _, account := range before.Accounts() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/approval"
@@ -15,7 +16,7 @@ import (
 
 // Details describes where an invoice asks for its money to be sent, or returns "" if it does not say. The review of a
 // drift shows this text, and its confirmation covers only invoices with the same text.
-func Details(d *documents.Document) string {
+func Details(d *model.Document) string {
 	facts := factsOf(d)
 	var parts []string
 	add := func(label, value string) {

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -44,7 +45,7 @@ func withoutClosed(ctx context.Context, q documents.Querier, list []projection.S
 	}
 	closed := map[uuid.UUID]bool{}
 	for _, h := range headers {
-		closed[h.ID] = h.Class == documents.ClassInvoice && (h.CancelledBy != nil || h.SupersededBy != nil)
+		closed[h.ID] = h.Class == model.ClassInvoice && (h.CancelledBy != nil || h.SupersededBy != nil)
 	}
 	_, ids := refs.Arrays()
 	payments, err := readPayments(ctx, q, ids)

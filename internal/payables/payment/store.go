@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -65,7 +66,7 @@ func pendingFor(d *documents.Stored) *Payment {
 		dependsOn: []int64{withheld}}
 	if due := d.Totals.Due(); due.Valid() {
 		if p.Amount = due; cmp.Or(d.Balance, d.Effect()) == string(msgtype.Credit) {
-			p.Amount = documents.NumberOf(due.Decimal().Abs().Neg())
+			p.Amount = model.NumberOf(due.Decimal().Abs().Neg())
 		}
 	}
 	return p
@@ -196,7 +197,7 @@ type Total struct {
 	Status   Status
 	Currency string
 	Count    int
-	Amount   documents.Number // that the invoices ask for; credit notes add nothing
+	Amount   model.Number // that the invoices ask for; credit notes add nothing
 }
 
 // Totals adds up the invoices that are pending or blocked now, and those that operators rejected in the period from

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/buyer"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
@@ -57,11 +58,11 @@ type domesticAccount struct {
 }
 
 // factsOf returns the header facts of an invoice, with the accounts that it may be paid to.
-func factsOf(d *documents.Document) *identity.Facts {
+func factsOf(d *model.Document) *identity.Facts {
 	return identity.Summarise(d).WithNotedAccounts(d)
 }
 
-func claimsOf(supplier suppliers.Resolved, d *documents.Document, f *identity.Facts) claims {
+func claimsOf(supplier suppliers.Resolved, d *model.Document, f *identity.Facts) claims {
 	owner := identity.Owner{Organisation: supplier.Organisation, Partner: supplier.From.Partner}
 	party := buyer.Of(d)
 	c := claims{organisation: owner.Organisation, facts: f, entry: supplier.Entry(),

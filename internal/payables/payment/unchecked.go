@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
@@ -56,7 +57,7 @@ func (j *Projection) closeGaps(ctx context.Context, ids []string) error {
 			// Matching learns of an order from its event, which expires with the payloads.
 			expired := g.Until.Add(-j.partners[g.Partner].Retention.Payloads)
 			if g.From.Before(expired) && (slices.Contains(received, g.Partner) || slices.Contains(sent, g.Partner)) {
-				g.Purged[documents.ClassOrder] = max(g.Purged[documents.ClassOrder], expired.UTC().Format(time.DateOnly))
+				g.Purged[model.ClassOrder] = max(g.Purged[model.ClassOrder], expired.UTC().Format(time.DateOnly))
 			}
 			for class, day := range g.Purged {
 				writes.Queue(`select payment_horizon_extend($1, $2, $3::text::date)`, g.Partner, class, day)
@@ -204,7 +205,7 @@ func RefuseUnchecked(ctx context.Context, q pgrows.Querier, all []*partners.Part
 }
 
 // seenAccounts is KnownAccounts for a partner without payment checks, by the rule of the finding new-bank-account.
-func (s *Store) seenAccounts(ctx context.Context, p *partners.Partner, d *documents.Document) (bool, error) {
+func (s *Store) seenAccounts(ctx context.Context, p *partners.Partner, d *model.Document) (bool, error) {
 	uses := identity.Summarise(d).AccountUses(identity.Owner{Organisation: p.Organisation, Partner: p.ID})
 	seen := map[int64]bool{}
 	var b pgx.Batch

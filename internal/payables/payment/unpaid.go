@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/due"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -76,6 +77,6 @@ func queueUnpaid(ctx context.Context, tx pgx.Tx, writes *pgx.Batch, cutoff time.
 
 // lastDueDate returns the later of the stated due date and the date that the payment terms give, or "".
 func lastDueDate(d *documents.Stored) string {
-	terms := due.Of(due.Input{Document: &d.Document, Format: documents.FormatOf(d.MessageType), Received: d.ReceivedAt})
+	terms := due.Of(due.Input{Document: &d.Document, Format: model.FormatOf(d.MessageType), Received: d.ReceivedAt})
 	return max(d.DueDate, terms.First())
 }

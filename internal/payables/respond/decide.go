@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -67,7 +68,7 @@ func decide(e *evidence) (o Outcome, ok bool) {
 		return Outcome{Withheld, SameNumber, "The supplier could match the response to another entry that the ERP has for this number."}, false
 	case e.inReview:
 		return Outcome{Waiting, InReview, "A document with the same number is held for review."}, false
-	case e.Document.Revision() == documents.RevisionCopy:
+	case e.Document.Revision() == model.RevisionCopy:
 		return Outcome{Withheld, PossibleCopy, "The invoice is marked as a copy, so the supplier would match the response to its original."}, false
 	case e.rejectedAsUnknownCopy():
 		return Outcome{Withheld, PossibleCopy, "The note on the rejection suggests a duplicate. Its original may have the same number."}, false

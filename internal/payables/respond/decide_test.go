@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
@@ -75,7 +76,7 @@ func TestANumberIsNeverChangedToFit(t *testing.T) {
 		{"UBL-INVOICE", " ", NotWritable},
 		{"FATTURAPA", "1", NoFormat},
 	} {
-		content, err := write(&notice{invoice: &documents.Document{MessageType: c[0], Number: c[1]}, send: &partners.Sending{}})
+		content, err := write(&notice{invoice: &model.Document{MessageType: c[0], Number: c[1]}, send: &partners.Sending{}})
 		if e, ok := errors.AsType[*unwritable](err); !ok || e.code != c[2] {
 			t.Errorf("%q: %s, %v", c, content, err)
 		}

@@ -10,18 +10,18 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/payment"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
 // billingWithResponse is the Peppol process (BT-23) in which the buyer answers every invoice.
 const billingWithResponse = "urn:peppol:bis:billing_with_response"
 
-func expectsResponse(d *documents.Document) bool {
-	return documents.FormatOf(d.MessageType).IsXML() && slices.ContainsFunc(d.Detail.Texts, func(t documents.Text) bool {
+func expectsResponse(d *model.Document) bool {
+	return model.FormatOf(d.MessageType).IsXML() && slices.ContainsFunc(d.Detail.Texts, func(t model.Text) bool {
 		return t.Role == "specification" && t.Code == billingWithResponse
 	})
 }

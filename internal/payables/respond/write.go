@@ -12,7 +12,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/x12"
 )
@@ -22,7 +22,7 @@ import (
 type notice struct {
 	number  string // of the response itself
 	at      time.Time
-	invoice *documents.Document
+	invoice *model.Document
 	status  string // UNCL 4343; an APERAK or 824 always rejects
 	reason  reason
 	send    *partners.Sending
@@ -66,17 +66,17 @@ func (n *notice) checkNumber(limit int, separators string) error {
 }
 
 // party returns the first party of the invoice that has one of the roles, in their order.
-func (n *notice) party(roles ...string) documents.Party {
+func (n *notice) party(roles ...string) model.Party {
 	for _, role := range roles {
-		if i := slices.IndexFunc(n.invoice.Detail.Parties, func(p documents.Party) bool { return p.Role == role }); i >= 0 {
+		if i := slices.IndexFunc(n.invoice.Detail.Parties, func(p model.Party) bool { return p.Role == role }); i >= 0 {
 			return n.invoice.Detail.Parties[i]
 		}
 	}
-	return documents.Party{}
+	return model.Party{}
 }
 
-func (n *notice) buyer() documents.Party    { return n.party("buyer", "invoicee") }
-func (n *notice) supplier() documents.Party { return n.party("supplier", "issuer") }
+func (n *notice) buyer() model.Party    { return n.party("buyer", "invoicee") }
+func (n *notice) supplier() model.Party { return n.party("supplier", "issuer") }
 
 // issued returns the date of the invoice as CCYYMMDD, or "".
 func (n *notice) issued() string { return strings.ReplaceAll(n.invoice.IssueDate, "-", "") }
@@ -121,7 +121,7 @@ func (n *notice) aperak() ([]byte, error) {
 	if date := n.issued(); date != "" {
 		w.Segment("DTM", e("171", date, "102"))
 	}
-	for i, p := range []documents.Party{n.buyer(), n.supplier()} {
+	for i, p := range []model.Party{n.buyer(), n.supplier()} {
 		if p.ID.Scheme == schemeGLN && gln.MatchString(p.ID.Value) {
 			w.Segment("NAD", e([]string{"BY", "SU"}[i]), e(p.ID.Value, "", "9"))
 		}

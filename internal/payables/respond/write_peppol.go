@@ -8,7 +8,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/codelist"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // applicationResponse is a Peppol Invoice Response (transaction T111, version 3).
@@ -89,8 +89,8 @@ func (n *notice) invoiceResponse() (content []byte, err error) {
 }
 
 // peppolParty addresses a party by its electronic address, or else by an identifier that Peppol accepts as one.
-func peppolParty(p documents.Party, role string) (r responseParty, err error) {
-	for _, id := range []documents.Identifier{p.Endpoint, p.ID} {
+func peppolParty(p model.Party, role string) (r responseParty, err error) {
+	for _, id := range []model.Identifier{p.Endpoint, p.ID} {
 		if id.Value != "" && codelist.PeppolAddressSchemes.Has(id.Scheme) {
 			r.Endpoint.Scheme, r.Endpoint.ID, r.Name = id.Scheme, id.Value, cmp.Or(p.Name, id.Value)
 			return r, nil

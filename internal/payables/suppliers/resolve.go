@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -45,12 +45,12 @@ func Aliases(partner string, party identity.Claim) (aliases []string) {
 }
 
 // PartyOf returns the supplier that a document names. It needs the document's detail, but not its lines.
-func PartyOf(d *documents.Document) identity.Claim {
+func PartyOf(d *model.Document) identity.Claim {
 	return identity.ClaimOf(d, "supplier", "issuer", "payee")
 }
 
 // QueryFor returns the query for the supplier of a document that was exchanged with p.
-func QueryFor(p *partners.Partner, d *documents.Document) Query {
+func QueryFor(p *partners.Partner, d *model.Document) Query {
 	from := Sender{Partner: p.ID}
 	for _, id := range p.Identifiers {
 		from.Identifiers = append(from.Identifiers, id.ID)

@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
 
@@ -59,10 +59,10 @@ func TestLoadsAreAuditedAndAtomic(t *testing.T) {
 func TestInvoicesAreMatchedWithTheRegister(t *testing.T) {
 	t.Parallel()
 	s := Store{pgtest.New(t)}
-	find := func(from Sender, p documents.Party) string {
+	find := func(from Sender, p model.Party) string {
 		p.Role = "supplier"
-		d := &documents.Document{}
-		d.Detail.Parties = []documents.Party{p}
+		d := &model.Document{}
+		d.Detail.Parties = []model.Party{p}
 		m, err := Find(t.Context(), s.Pool, "north", identity.ClaimOf(d, "supplier"), from)
 		if err != nil {
 			t.Fatal(err)
@@ -73,7 +73,7 @@ func TestInvoicesAreMatchedWithTheRegister(t *testing.T) {
 		return string(m.Outcome)
 	}
 	acme, hub := Sender{Partner: "acme"}, Sender{Partner: "hub"}
-	if got := find(acme, documents.Party{Name: "Acme"}); got != string(NoRegister) {
+	if got := find(acme, model.Party{Name: "Acme"}); got != string(NoRegister) {
 		t.Errorf("before the first load: %s", got)
 	}
 	if _, err := apply(t, s, Load{Suppliers: []Supplier{
@@ -84,9 +84,9 @@ func TestInvoicesAreMatchedWithTheRegister(t *testing.T) {
 	}}); err != nil {
 		t.Fatal(err)
 	}
-	type party = documents.Party
-	id := func(value, scheme string) documents.Identifier {
-		return documents.Identifier{Value: value, Scheme: scheme}
+	type party = model.Party
+	id := func(value, scheme string) model.Identifier {
+		return model.Identifier{Value: value, Scheme: scheme}
 	}
 	for _, c := range []struct {
 		name  string

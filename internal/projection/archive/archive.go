@@ -22,6 +22,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -42,7 +43,7 @@ type Archive struct {
 	// Reindexed, if not nil, gets the received invoices of a pack that the catalogue lacks.
 	Reindexed func(context.Context, []documents.Stored) error
 	// Describe, if not nil, is the DescribeInvoices method of a gateway that reads purged payloads with Original.
-	Describe func(context.Context, string, *dedup.Variant, func(int) bool, func(int, [32]byte, *documents.Document) error) error
+	Describe func(context.Context, string, *dedup.Variant, func(int) bool, func(int, [32]byte, *model.Document) error) error
 
 	mu     sync.Mutex
 	stores map[string]objects.Store

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 func TestExportedOriginalsAreNamedBySupplierNumberAndFormat(t *testing.T) {
@@ -17,7 +17,7 @@ func TestExportedOriginalsAreNamedBySupplierNumberAndFormat(t *testing.T) {
 		{"", "1", "0\x82\x10\x00\x06\t*\x86H\x86\xf7\r\x01\x07\x02\xa0", "acme_1.p7m"},
 		{"", "", "", "acme_original.dat"},
 	} {
-		d := &documents.Document{Number: c.number, Supplier: documents.Name{Name: c.supplier}}
+		d := &model.Document{Number: c.number, Supplier: model.Name{Name: c.supplier}}
 		r := record{Partner: "acme", Documents: []document{documentOf(d.ID, d)}}
 		if got := r.exportName([]byte(c.head)); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)

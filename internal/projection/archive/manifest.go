@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/protocol/header"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // record is a line of a manifest: one original. docs/reference/archive.md describes the fields, which readers outside
@@ -46,17 +46,17 @@ const (
 )
 
 type document struct {
-	ID        uuid.UUID        `json:"document_id,omitzero"`
-	Class     string           `json:"class"`
-	Number    string           `json:"number"`
-	IssueDate string           `json:"issue_date,omitempty"`
-	Currency  string           `json:"currency,omitempty"`
-	Payable   documents.Number `json:"payable,omitzero"`
+	ID        uuid.UUID    `json:"document_id,omitzero"`
+	Class     string       `json:"class"`
+	Number    string       `json:"number"`
+	IssueDate string       `json:"issue_date,omitempty"`
+	Currency  string       `json:"currency,omitempty"`
+	Payable   model.Number `json:"payable,omitzero"`
 
-	Supplier documents.Name `json:"supplier,omitzero"`
+	Supplier model.Name `json:"supplier,omitzero"`
 }
 
-func documentOf(id uuid.UUID, d *documents.Document) document {
+func documentOf(id uuid.UUID, d *model.Document) document {
 	return document{id, d.Class, d.Number, d.IssueDate, d.Currency, d.Totals.Due(), d.Supplier}
 }
 

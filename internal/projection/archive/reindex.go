@@ -16,6 +16,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -209,8 +210,8 @@ func (a *Archive) reportInvoices(ctx context.Context, p *pack) error {
 				digest := sha256.Sum256([]byte(r.ID.String() + d.identity()))
 				copy(d.ID[9:], digest[:])
 			}
-			header := documents.Document{ID: d.ID, Number: d.Number, IssueDate: d.IssueDate,
-				Totals: documents.Totals{Payable: d.Payable}}
+			header := model.Document{ID: d.ID, Number: d.Number, IssueDate: d.IssueDate,
+				Totals: model.Totals{Payable: d.Payable}}
 			list = append(list, documents.Stored{Partner: r.Partner, ReceivedAt: r.At, Document: header})
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/admission"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 )
 
@@ -27,7 +27,7 @@ func (a *Archive) allDocuments(ctx context.Context, p *pack, r *record) ([]docum
 	for _, d := range list {
 		listed[d.identity()] = true
 	}
-	add := func(_ int, _ [32]byte, invoice *documents.Document) error {
+	add := func(_ int, _ [32]byte, invoice *model.Document) error {
 		if d := documentOf(uuid.Nil, invoice); !invoice.Test && !listed[d.identity()] {
 			listed[d.identity()] = true
 			list = append(list, d)

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -51,12 +52,12 @@ var duplicateSuspicions = []string{string(identity.Duplicate), "other-number", "
 func (x *examination) absorbed(_ context.Context, s *stopped) (*Entry, error) {
 	reason, o := x.reason, s.original
 	switch {
-	case s.facts.Revision == documents.RevisionCancel: // a repeated cancellation asks for no payment
+	case s.facts.Revision == model.RevisionCancel: // a repeated cancellation asks for no payment
 		return nil, nil
 	case o == nil || reason == OtherChannel:
 	case x.underSameKey(o) && !x.postedHere(o): // a completion or replacement repeats the messages that it leaves unchanged
 		return nil, nil
-	case documents.FormatOf(o.MessageType) != s.facts.Format:
+	case model.FormatOf(o.MessageType) != s.facts.Format:
 		reason = OtherFormat
 	}
 	return x.duplicate(s, reason), nil
@@ -75,7 +76,7 @@ func (x *examination) refused(ctx context.Context, s *stopped) (*Entry, error) {
 	}
 	o, suspicion := s.original, s.suspicion.Code
 	processed := x.alert.Decided.Reason == "already_processed"
-	cancels := s.facts.Revision == documents.RevisionCancel
+	cancels := s.facts.Revision == model.RevisionCancel
 	if o == nil {
 		switch {
 		case suspicion == checks.NewBankAccount:
@@ -135,7 +136,7 @@ func (x *examination) unchanged(ctx context.Context, s *stopped, sameHeader bool
 	if x.sameMessage(s.original, s) {
 		return true, nil
 	}
-	if !sameHeader || documents.FormatOf(s.original.MessageType) != s.facts.Format {
+	if !sameHeader || model.FormatOf(s.original.MessageType) != s.facts.Format {
 		return sameHeader, nil
 	}
 	content, err := x.contentOf(ctx, s.original)

@@ -109,7 +109,7 @@ func (c counts) moveHeld(ctx context.Context, tx pgx.Tx, unposted []journal.Inte
 }
 
 // dueOf returns the amount due of an invoice. That of an invoice list has been counted with its invoices.
-func dueOf(d *documents.Document) decimal.Decimal {
+func dueOf(d *model.Document) decimal.Decimal {
 	if model.LooksLikeInvoiceList(d) {
 		return decimal.Zero
 	}

@@ -12,9 +12,10 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // countScans counts the interchanges that the gateway parses from now on.
@@ -138,8 +139,8 @@ func TestAPanicInAMapperIsNotStoredAsADescription(t *testing.T) {
 	s := newSite(t, 24*time.Hour)
 	s.heldInvoice()
 	working := s.Gateway.Handlers
-	s.Gateway.Handlers = []documents.Handler{{Type: "INVOIC", Class: documents.ClassInvoice,
-		Map: func(*edi.Interchange, int, *edi.Body, *documents.Reading) (*documents.Document, []*edi.Error) {
+	s.Gateway.Handlers = []mapping.Handler{{Type: "INVOIC", Class: model.ClassInvoice,
+		Map: func(*edi.Interchange, int, *edi.Body, *mapping.Reading) (*model.Document, []*edi.Error) {
 			panic("planted")
 		}}}
 	s.expectIn("/queue", `"drift"`)

@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/journal"
 )
 
@@ -116,7 +116,7 @@ func (a *Aggregator) examineDelivery(ctx context.Context, d journal.Interchange,
 
 // examineDecision records the invoices that the decisions on an alert refused, or found to be duplicates.
 func (a *Aggregator) examineDecision(ctx context.Context, alert *dedup.Alert) error {
-	if alert.Decided == nil || alert.Test || alert.Kind == dedup.KindDocument && alert.HeldClass() != documents.ClassInvoice {
+	if alert.Decided == nil || alert.Test || alert.Kind == dedup.KindDocument && alert.HeldClass() != model.ClassInvoice {
 		return nil
 	}
 	src := source{alert.ID, alert.Decided.At.UnixMicro()}

@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -78,7 +79,7 @@ func (x *examination) run(ctx context.Context, wanted func(int) bool, classify f
 	}
 	if err := x.read(ctx, x.key.Ref, x.variant, wanted, func(c *held.Message) error {
 		d := c.Document
-		if d.Test || d.Class != documents.ClassInvoice {
+		if d.Test || d.Class != model.ClassInvoice {
 			return nil
 		}
 		s := &stopped{index: c.Index, facts: identity.Summarise(d), function: d.Function, supplier: d.Supplier.Name, currency: d.Currency,
@@ -193,7 +194,7 @@ func (x *examination) compare(c *documents.Candidate, s *stopped) identity.Resul
 // rank orders the matches of an invoice. Among equals, the latest is the version that was in force.
 func (x *examination) rank(c *documents.Candidate, s *stopped) (rank int) {
 	for _, holds := range []bool{s.suspects(c), x.existed(c), x.sameMessage(c, s), c.Partner == x.key.Partner,
-		c.Revision() != documents.RevisionCancel} {
+		c.Revision() != model.RevisionCancel} {
 		if rank <<= 1; holds {
 			rank++
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -60,10 +61,10 @@ func (x *examination) countAbsorbed(ctx context.Context) error {
 }
 
 func (x *examination) countRecorded(ctx context.Context, d *dedup.DocumentDecision) (err error) {
-	if d.Test || d.Cancellation || d.Rule == posting.SettledRule || d.Class != documents.ClassInvoice {
+	if d.Test || d.Cancellation || d.Rule == posting.SettledRule || d.Class != model.ClassInvoice {
 		return nil
 	}
-	facts := &identity.Facts{Number: d.Number, TypeCode: d.TypeCode, Format: documents.Format(d.Format)}
+	facts := &identity.Facts{Number: d.Number, TypeCode: d.TypeCode, Format: model.Format(d.Format)}
 	s := &stopped{index: d.Message, facts: facts,
 		function: d.Function, supplier: d.Supplier, currency: d.Currency, storedKey: d.StoredKey}
 	if d.Amount != "" {

@@ -13,9 +13,9 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
@@ -118,7 +118,7 @@ func (s *site) total() api.PreventedCounts {
 	return report.Total
 }
 
-func cents(n documents.Number) int64 { return n.Decimal().Shift(2).IntPart() }
+func cents(n model.Number) int64 { return n.Decimal().Shift(2).IntPart() }
 
 // invoice has one line and no tax.
 type invoice struct {

@@ -15,7 +15,8 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // fault is the action for one point. It skips the first pass arrivals and then runs left times.
@@ -132,12 +133,12 @@ func (f faults) reached(point string) {
 }
 
 // failing makes every handler panic on the document with that number. A trailing * matches a prefix.
-func failing(handlers []documents.Handler, number string) []documents.Handler {
+func failing(handlers []mapping.Handler, number string) []mapping.Handler {
 	begins, many := strings.CutSuffix(number, "*")
-	failing := make([]documents.Handler, len(handlers))
+	failing := make([]mapping.Handler, len(handlers))
 	for i, h := range handlers {
 		failing[i] = h
-		failing[i].Map = func(ic *edi.Interchange, n int, b *edi.Body, by *documents.Reading) (*documents.Document, []*edi.Error) {
+		failing[i].Map = func(ic *edi.Interchange, n int, b *edi.Body, by *mapping.Reading) (*model.Document, []*edi.Error) {
 			d, errs := h.Map(ic, n, b, by)
 			if d != nil && (d.Number == number || many && strings.HasPrefix(d.Number, begins)) {
 				panic("injected fault for document " + d.Number)

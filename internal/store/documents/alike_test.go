@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/structure"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
@@ -209,7 +210,7 @@ func TestBothSyntaxesAlike(t *testing.T) {
 }
 
 // unnumbered draws the tree of a despatch without the numbers of its packages.
-func unnumbered(d *Document) string {
+func unnumbered(d *model.Document) string {
 	c := *d
 	c.Packages = slices.Clone(d.Packages)
 	for i := range c.Packages {

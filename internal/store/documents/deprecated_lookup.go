@@ -12,7 +12,7 @@ import (
 //
 // Deprecated: Use [QueueCandidates].
 type Numbered struct {
-	Profile
+	model.Profile
 	Partner       string
 	ID            uuid.UUID
 	MessageID     string // key of the interchange that contained it
@@ -69,13 +69,13 @@ func QueueNumbered(b *pgx.Batch, refs []NumberRef, found func(i int, d *Numbered
 			var d Numbered
 			var digest []byte
 			var messageType string
-			var totals Totals
+			var totals model.Totals
 			if err := rows.Scan(&place, &d.ID, &d.Test, &d.Class, &d.TypeCode, &d.Number, &d.IssueDate, &d.Function,
 				&d.Issuer.Value, &d.Issuer.Scheme, &d.SupplierName, &d.TaxID, &d.Currency, &totals.Payable, &totals.TaxInclusive,
 				&totals.TaxExclusive, &d.MessageID, &d.MessageIndex, &digest, &messageType); err != nil {
 				return err
 			}
-			d.Partner, d.Format = refs[place-1].Partner, FormatOf(messageType)
+			d.Partner, d.Format = refs[place-1].Partner, model.FormatOf(messageType)
 			model.CompleteProfile(&d.Profile, totals)
 			copy(d.MessageSHA256[:], digest)
 			found(place-1, &d)

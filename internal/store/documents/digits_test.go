@@ -18,7 +18,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/x12"
@@ -191,9 +193,9 @@ func TestNoDigitIsLost(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var d *documents.Document
+			var d *model.Document
 			err = c.scan(p, ic, func(i int, b *edi.Body) error {
-				for _, h := range documents.Handlers() {
+				for _, h := range readers.Handlers() {
 					if h.Type == ic.Messages[i].Type.Type {
 						var errs []*edi.Error
 						if d, errs = h.Map(ic, i, b, nil); d == nil {

@@ -6,12 +6,15 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
+	"github.com/edigw/edigw/internal/format/segments"
 )
 
 // mapMessages maps each message of an EDIFACT interchange with the handler for its type, as the gateway does, and
 // passes the results to use.
-func mapMessages(handlers []documents.Handler, text string, use func(*documents.Document, []*edi.Error)) {
+func mapMessages(handlers []mapping.Handler, text string, use func(*model.Document, []*edi.Error)) {
 	payload := edi.Bytes([]byte(text))
 	var r edifact.Reader
 	ic, err := r.Split(payload, 0)
@@ -38,7 +41,7 @@ func ExampleHandlers() {
 		"LIN+1'IMD+F++:::Coffee'QTY+47:4'MOA+203:50'PRI+AAA:12.5'" +
 		"UNS+S'MOA+77:50'UNT+14+1'UNZ+1+REF1'"
 
-	mapMessages(documents.Handlers(), invoic, func(d *documents.Document, findings []*edi.Error) {
+	mapMessages(readers.Handlers(), invoic, func(d *model.Document, findings []*edi.Error) {
 		if d == nil {
 			log.Fatal(findings) // at least one has severity error
 		}
@@ -55,11 +58,11 @@ func ExampleHandlers() {
 // A custom handler adds a message type. This one builds on Generic, which keeps every segment, and rejects a price
 // catalogue that has no number. To use it in a gateway, append it to Gateway.Handlers.
 func ExampleHandler() {
-	catalogue := documents.Handler{
+	catalogue := mapping.Handler{
 		Type:  "PRICAT",
-		Class: documents.ClassGeneric,
-		Map: func(ic *edi.Interchange, i int, b *edi.Body, _ *documents.Reading) (*documents.Document, []*edi.Error) {
-			d, findings := documents.Generic(ic, i, b)
+		Class: model.ClassGeneric,
+		Map: func(ic *edi.Interchange, i int, b *edi.Body, _ *mapping.Reading) (*model.Document, []*edi.Error) {
+			d, findings := segments.Generic(ic, i, b)
 			if d != nil && d.Number == "" {
 				return nil, append(findings, &edi.Error{Severity: edi.SeverityError, Code: "catalogue-number-missing",
 					Location: edi.Location{Tag: "BGM"}, Text: "the catalogue has no number"})
@@ -71,7 +74,7 @@ func ExampleHandler() {
 	const pricat = "UNB+UNOC:3+SELLER+BUYER+261129:1015+REF2'" +
 		"UNH+1+PRICAT:D:96A:UN'BGM+9+CAT-7+9'UNT+3+1'" +
 		"UNH+2+PRICAT:D:96A:UN'BGM+9++9'UNT+3+2'UNZ+2+REF2'"
-	mapMessages(append(documents.Handlers(), catalogue), pricat, func(d *documents.Document, findings []*edi.Error) {
+	mapMessages(append(readers.Handlers(), catalogue), pricat, func(d *model.Document, findings []*edi.Error) {
 		if d == nil {
 			fmt.Println("rejected:", findings[len(findings)-1].Code)
 			return

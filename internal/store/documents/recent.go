@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Limits of one of the two generations of [Recent].
@@ -72,7 +74,7 @@ func (r *Recent) Clear() {
 	r.rotate()
 }
 
-func newRecentEntry(p *packer, d *Document) (e recentEntry, ok bool) {
+func newRecentEntry(p *packer, d *model.Document) (e recentEntry, ok bool) {
 	if len(d.Lines) == 0 || len(d.Lines) > maxRecentLines || len(d.Packages) > 0 {
 		return e, false
 	}
@@ -170,12 +172,12 @@ func (r *Recent) Load(ctx context.Context, q Querier, refs Refs, part Part) ([]S
 }
 
 // EachLine is like [Refs.EachLine] for documents whose headers the caller has just read, but visits the cached ones first.
-func (r *Recent) EachLine(ctx context.Context, q Querier, refs Refs, visit func(document uuid.UUID, l *Line)) error {
+func (r *Recent) EachLine(ctx context.Context, q Querier, refs Refs, visit func(document uuid.UUID, l *model.Line)) error {
 	refs = refs.Distinct()
 	cached, others := r.find(refs)
 	for _, ref := range refs {
 		if e, ok := cached[ref.ID]; ok {
-			var lines []Line
+			var lines []model.Line
 			unpack(e.lines, &lines)
 			for i := range lines {
 				visit(ref.ID, &lines[i])

@@ -16,7 +16,7 @@ const (
 )
 
 var (
-	numberType  = reflect.TypeFor[Number]()
+	numberType  = reflect.TypeFor[model.Number]()
 	segmentType = reflect.TypeFor[json.RawMessage]()
 )
 
@@ -71,7 +71,7 @@ func (p *packer) value(v reflect.Value) {
 		}
 	case reflect.Struct:
 		if v.Type() == numberType {
-			p.number(*v.Addr().Interface().(*Number))
+			p.number(*v.Addr().Interface().(*model.Number))
 		} else {
 			p.fields(v)
 		}
@@ -129,7 +129,7 @@ func (p *packer) segment(text []byte) {
 	p.text(string(spaced))
 }
 
-func (p *packer) number(n Number) {
+func (p *packer) number(n model.Number) {
 	var digits []byte
 	if n.Valid() {
 		digits = model.AppendNumber(n, make([]byte, 0, 64))
@@ -181,7 +181,7 @@ func (u *unpacker) value(v reflect.Value) {
 		}
 	case reflect.Struct:
 		if v.Type() == numberType {
-			*v.Addr().Interface().(*Number), _ = model.ParseNumber(u.text(n)) // the packer wrote it
+			*v.Addr().Interface().(*model.Number), _ = model.ParseNumber(u.text(n)) // the packer wrote it
 			return
 		}
 		for ; n > 0; n = u.varint() {

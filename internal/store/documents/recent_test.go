@@ -40,7 +40,7 @@ func writeRecent(t *testing.T, pool *pgxpool.Pool, r *Recent, rows ...Row) (refs
 // checkRecent fails unless every way of reading through the cache gives the same result as the database.
 func checkRecent(t *testing.T, pool *pgxpool.Pool, r *Recent, refs Refs) {
 	t.Helper()
-	sameText := cmp.Comparer(func(a, b Number) bool { return a.String() == b.String() })
+	sameText := cmp.Comparer(func(a, b model.Number) bool { return a.String() == b.String() })
 	for part := Columns; part <= WithRows; part++ {
 		want, err := refs.Load(t.Context(), pool, part)
 		if err != nil {
@@ -63,7 +63,7 @@ func fill(v reflect.Value, depth int) {
 		v.Set(reflect.ValueOf(model.NewNumber(-1200, 3)))
 	case v.Type() == segmentType:
 		v.SetBytes([]byte(`["FTX","",["a,b]","<ä>"]]`))
-	case v.Type() == reflect.TypeOf(Detail{}.Tree): // only in generic documents, and never cached
+	case v.Type() == reflect.TypeOf(model.Detail{}.Tree): // only in generic documents, and never cached
 	case v.Kind() == reflect.String:
 		v.SetString("2027-01-31")
 	case v.CanInt():
@@ -92,7 +92,7 @@ func TestRecentKeepsEveryFieldAsTheDatabaseDoes(t *testing.T) {
 	for depth := 1; depth <= 6; depth++ {
 		filled := row(t, "invoic-d96a.edi")
 		d := filled.Document
-		d.Detail = Detail{}
+		d.Detail = model.Detail{}
 		fill(reflect.ValueOf(&d.Detail).Elem(), depth-1)
 		fill(reflect.ValueOf(&d.Lines).Elem(), depth)
 		d.LineCount = 1
@@ -117,16 +117,16 @@ func TestRecentEqualsTheDatabase(t *testing.T) {
 			rows = append(rows, row(t, file.Name()))
 		}
 	}
-	for _, change := range []func(*Line){
-		func(l *Line) { l.Detail = &LineDetail{} },
-		func(l *Line) { l.Detail = &LineDetail{Origin: "<ä\xff"} },
-		func(l *Line) { l.Detail = &LineDetail{Other: []json.RawMessage{[]byte(`{"bb":1,"a":2}`)}} },
-		func(l *Line) { l.Detail = &LineDetail{Other: []json.RawMessage{[]byte(`["\u00e4"]`)}} },
-		func(l *Line) { l.Price = maptest.Amount(t, "0.00") },
-		func(l *Line) {
+	for _, change := range []func(*model.Line){
+		func(l *model.Line) { l.Detail = &model.LineDetail{} },
+		func(l *model.Line) { l.Detail = &model.LineDetail{Origin: "<ä\xff"} },
+		func(l *model.Line) { l.Detail = &model.LineDetail{Other: []json.RawMessage{[]byte(`{"bb":1,"a":2}`)}} },
+		func(l *model.Line) { l.Detail = &model.LineDetail{Other: []json.RawMessage{[]byte(`["\u00e4"]`)}} },
+		func(l *model.Line) { l.Price = maptest.Amount(t, "0.00") },
+		func(l *model.Line) {
 			l.Price = model.Mul(maptest.Amount(t, strings.Repeat("9", 30)), maptest.Amount(t, "1.23456789"))
 		},
-		func(l *Line) { l.Description = strings.Repeat("x", maxPacked) },
+		func(l *model.Line) { l.Description = strings.Repeat("x", maxPacked) },
 	} {
 		changed := row(t, "invoic-d96a.edi")
 		change(&changed.Document.Lines[0])
@@ -141,8 +141,8 @@ func TestRecentEqualsTheDatabase(t *testing.T) {
 
 	lines := func(r *Recent) map[uuid.UUID]string {
 		text := map[uuid.UUID]string{}
-		if err := r.EachLine(t.Context(), pool, append(refs, refs[0]), func(id uuid.UUID, l *Line) {
-			text[id] += maptest.AsJSON(t, &Document{Lines: []Line{*l}})
+		if err := r.EachLine(t.Context(), pool, append(refs, refs[0]), func(id uuid.UUID, l *model.Line) {
+			text[id] += maptest.AsJSON(t, &model.Document{Lines: []model.Line{*l}})
 			if l.Detail != nil { // as the payment checks do when they apply a partner's roles
 				clear(l.Detail.References)
 			}
@@ -164,7 +164,7 @@ func TestRecentShowsWhatAnotherGatewayChanged(t *testing.T) {
 	for i := range rows {
 		rows[i] = row(t, "invoic-d96a.edi")
 		rows[i].Partner = "acme"
-		rows[i].Document.Detail.Findings = []Finding{{Code: "first"}}
+		rows[i].Document.Detail.Findings = []model.Finding{{Code: "first"}}
 	}
 	r.Add(rows[3:]) // its transaction is rolled back
 	refs := append(writeRecent(t, pool, r, rows[:3]...), Ref{Partner: "acme", ID: rows[3].Document.ID})
@@ -173,7 +173,7 @@ func TestRecentShowsWhatAnotherGatewayChanged(t *testing.T) {
 	}
 	var b pgx.Batch
 	QueueSupersede(&b, "acme", []uuid.UUID{refs[0].ID}, refs[1].ID, StampOfDecision)
-	for i, findings := range [][]Finding{nil, {{Code: "later"}}} {
+	for i, findings := range [][]model.Finding{nil, {{Code: "later"}}} {
 		if err := QueueReplaceFindings(&b, "acme", refs[i].ID, []string{"first"}, findings); err != nil {
 			t.Fatal(err)
 		}
@@ -192,7 +192,7 @@ func TestRecentIsBounded(t *testing.T) {
 		r := &Recent{}
 		const size = 100 << 10
 		add := func() Refs {
-			d := &Document{ID: uuid.New(), Lines: []Line{{Description: strings.Repeat("x", size)}}}
+			d := &model.Document{ID: uuid.New(), Lines: []model.Line{{Description: strings.Repeat("x", size)}}}
 			r.Add([]Row{{Partner: "acme", Document: d}})
 			return Refs{{Partner: "acme", ID: d.ID}}
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
@@ -65,7 +66,7 @@ func TestDocumentsFitTheSchema(t *testing.T) {
 		}
 		return s.Validate(v)
 	}
-	stored := func(d *Document) *Stored {
+	stored := func(d *model.Document) *Stored {
 		id := newID(t)
 		return &Stored{Partner: "acme", State: StateLive, Revision: 1, Supersedes: &id, MessageID: "unb:x", MessageSHA256: "00", ReceivedAt: time.Now(),
 			PurgeOn: "2027-01-31", Report: &Report{Is: Posted, At: time.Now(), By: "erp"}, Document: *d}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/api/schemagen"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 //go:generate go test . -run ^TestSchema$ -update
@@ -37,7 +38,7 @@ type schemaMaker struct {
 
 var (
 	knownSchemas = map[reflect.Type]schemagen.Object{
-		reflect.TypeFor[Number]():          obj("$ref", "#/$defs/Number"),
+		reflect.TypeFor[model.Number]():    obj("$ref", "#/$defs/Number"),
 		reflect.TypeFor[uuid.UUID]():       obj("type", "string", "format", "uuid"),
 		reflect.TypeFor[time.Time]():       obj("type", "string", "format", "date-time"),
 		reflect.TypeFor[State]():           obj("enum", []State{StateLive, StateHeld, "void", "test"}),
@@ -70,7 +71,7 @@ func newSchemaMaker(t *testing.T) *schemaMaker {
 	return m
 }
 
-// describe returns the description of a type or field such as documents.Line.No.
+// describe returns the description of a type or field such as model.Line.No.
 func (m *schemaMaker) describe(place string) string {
 	_, name, _ := strings.Cut(place, ".")
 	if text := m.words[name]; text != "" {
@@ -90,7 +91,7 @@ func (m *schemaMaker) property(f *schemagen.Field) schemagen.Object {
 	case special:
 	case f.Type.Kind() == reflect.String && dayForm.MatchString(description):
 		s = m.Schema(f.Type).With("format", "date")
-	case f.Required && f.Type == reflect.TypeFor[Number](): // an absent number is written as null
+	case f.Required && f.Type == reflect.TypeFor[model.Number](): // an absent number is written as null
 		s = obj("anyOf", []any{m.Schema(f.Type), obj("type", "null")})
 	default:
 		s = m.Schema(f.Type)

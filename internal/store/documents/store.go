@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/protocol/header"
 )
 
@@ -54,7 +55,7 @@ type Stored struct {
 	// InvoiceStatus is set if the invoice is "blocked" or "rejected", except in a document that an event contains.
 	InvoiceStatus string `json:"invoice_status,omitempty"`
 
-	Document
+	model.Document
 }
 
 // Page is one page of a list, newest first. Its documents have no lines, packages or detail.
@@ -93,7 +94,7 @@ func (s *Stored) scan(row pgx.CollectableRow, more ...any) error {
 	t := &s.Totals
 	var r Report
 	var reported *time.Time
-	var findings []Finding
+	var findings []model.Finding
 	err := row.Scan(append([]any{&s.Partner, &s.ID, &s.Class, &s.TypeCode, &s.Number, orEmpty{&s.IssueDate}, &s.Function, &s.Test,
 		&s.State, &s.Revision, &s.Supersedes, &s.SupersededBy, &s.CancelledBy, &s.Stamp, &s.MessageType, orEmpty{&s.Issuer.Value}, orEmpty{&s.Issuer.Scheme},
 		orEmpty{&s.Supplier.ID}, orEmpty{&s.Supplier.Name}, orEmpty{&s.Buyer.ID}, orEmpty{&s.Buyer.Name}, orEmpty{&s.OrderReference}, orEmpty{&s.Currency}, orEmpty{&s.DueDate},
@@ -112,7 +113,7 @@ func (s *Stored) scan(row pgx.CollectableRow, more ...any) error {
 }
 
 func (s *Stored) isLive() bool {
-	return s.State == StateLive && s.SupersededBy == nil && s.CancelledBy == nil && !s.Test && s.Document.Revision() != RevisionCancel
+	return s.State == StateLive && s.SupersededBy == nil && s.CancelledBy == nil && !s.Test && s.Document.Revision() != model.RevisionCancel
 }
 
 // orEmpty scans a text that may be null.

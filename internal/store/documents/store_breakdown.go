@@ -12,7 +12,7 @@ import (
 // Breakdown is Document.Breakdown for an invoice of which d.Lines holds only some lines. The result has those lines,
 // and the steps of the whole invoice. The database adds up the lines if all of them state a plain net amount;
 // otherwise they are read RowsAtOnce at a time.
-func (s Store) Breakdown(ctx context.Context, d *Stored) (Breakdown, error) {
+func (s Store) Breakdown(ctx context.Context, d *Stored) (model.Breakdown, error) {
 	if len(d.Lines) == d.LineCount {
 		return d.Breakdown(), nil
 	}
@@ -21,13 +21,13 @@ func (s Store) Breakdown(ctx context.Context, d *Stored) (Breakdown, error) {
 	if err == nil && !plain {
 		c = model.Calculate(&d.Document)
 		for from := 0; from < d.LineCount && err == nil; from += RowsAtOnce {
-			var lines []Line
+			var lines []model.Line
 			lines, err = s.Lines(ctx, d, from, RowsAtOnce)
 			c.AddLines(lines)
 		}
 	}
 	if err != nil {
-		return Breakdown{}, fmt.Errorf("add up the lines of document %s: %w", d.ID, err)
+		return model.Breakdown{}, fmt.Errorf("add up the lines of document %s: %w", d.ID, err)
 	}
 	return c.Breakdown(d.LineCount), nil
 }
@@ -45,7 +45,7 @@ order by min(line)`, d.Partner, d.ID)
 	if err != nil {
 		return false, err
 	}
-	var sum [1]Line
+	var sum [1]model.Line
 	stated, plain := false, true
 	_, err = pgx.ForEachRow(rows, []any{&sum[0].TaxRate, orEmpty{&sum[0].SubOf}, &sum[0].NetAmount, &stated}, func() error {
 		plain = plain && stated

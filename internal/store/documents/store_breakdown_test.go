@@ -13,7 +13,7 @@ func TestBreakdownOfAPageMatchesTheWholeInvoice(t *testing.T) {
 	t.Parallel()
 	pool := testPool(t)
 	store, random := Store{Pool: pool}, rand.New(rand.NewPCG(1, 2))
-	number := func(choices ...string) Number {
+	number := func(choices ...string) model.Number {
 		n, _ := model.ParseNumber(choices[random.IntN(len(choices))])
 		return n
 	}
@@ -25,27 +25,27 @@ func TestBreakdownOfAPageMatchesTheWholeInvoice(t *testing.T) {
 		return string(text)
 	}
 	for i := range 60 {
-		d := &Document{ID: newID(t), Class: ClassInvoice, Number: strconv.Itoa(i), LineCount: 8}
+		d := &model.Document{ID: newID(t), Class: model.ClassInvoice, Number: strconv.Itoa(i), LineCount: 8}
 		if i < 6 {
 			d.LineCount += RowsAtOnce
 		}
 		for range d.LineCount {
-			l := Line{NetAmount: number("10.00", "2.5", "-1"), TaxRate: number("", "19", "19.0", "7"), Quantity: number("3"), Price: number("1.115")}
+			l := model.Line{NetAmount: number("10.00", "2.5", "-1"), TaxRate: number("", "19", "19.0", "7"), Quantity: number("3"), Price: number("1.115")}
 			if random.IntN(4) == 0 {
 				l.SubOf = "1"
 			}
 			if random.IntN(3) == 0 {
 				switch i % 6 {
 				case 1:
-					l.NetAmount = Number{}
+					l.NetAmount = model.Number{}
 				case 2:
-					l.NetAmount, l.Detail = Number{}, &LineDetail{AllowanceCharges: []AllowanceCharge{{Percent: number("10")}}}
+					l.NetAmount, l.Detail = model.Number{}, &model.LineDetail{AllowanceCharges: []model.AllowanceCharge{{Percent: number("10")}}}
 				case 3:
-					l.Detail = &LineDetail{NetAmountCurrency: "SEK"}
+					l.Detail = &model.LineDetail{NetAmountCurrency: "SEK"}
 				case 4:
-					l.Detail = &LineDetail{Taxes: []Tax{{Type: "VAT", Amount: number("0.19")}}}
+					l.Detail = &model.LineDetail{Taxes: []model.Tax{{Type: "VAT", Amount: number("0.19")}}}
 				case 5:
-					l.Detail = &LineDetail{PriceCurrency: "SEK", Taxes: []Tax{{Type: "VAT"}}}
+					l.Detail = &model.LineDetail{PriceCurrency: "SEK", Taxes: []model.Tax{{Type: "VAT"}}}
 				}
 			}
 			d.Lines = append(d.Lines, l)

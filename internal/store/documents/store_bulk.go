@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
@@ -45,7 +46,7 @@ func (refs Refs) Load(ctx context.Context, q Querier, part Part) ([]Stored, erro
 }
 
 // EachLine passes the lines of the documents to visit, in order, without holding them all in memory.
-func (refs Refs) EachLine(ctx context.Context, q Querier, visit func(document uuid.UUID, l *Line)) error {
+func (refs Refs) EachLine(ctx context.Context, q Querier, visit func(document uuid.UUID, l *model.Line)) error {
 	if err := scanLines(ctx, q, refs.selection(), 0, math.MaxInt32, visit); err != nil {
 		return fmt.Errorf("read the lines of documents: %w", err)
 	}

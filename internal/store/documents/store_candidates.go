@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/docnumber"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
@@ -35,7 +36,7 @@ const (
 // Candidate is a stored document that was found by its number. Its Document has no lines or packages, and only the
 // parties, references and dates of its detail. One that was stored without its number also has its Segments.
 type Candidate struct {
-	Document
+	model.Document
 	Partner       string
 	MessageID     string // key of the interchange that contained it
 	MessageIndex  int    // index in that interchange, counted from 0
@@ -180,7 +181,7 @@ func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
 		c.Segments = segments
 		copy(c.MessageSHA256[:], digest)
 		copy(c.Lineage[:], lineage)
-		c.Live = c.Live && c.Revision() != RevisionCancel
+		c.Live = c.Live && c.Revision() != model.RevisionCancel
 		found(first, &c)
 	}
 	return rows.Err()

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
@@ -25,7 +26,7 @@ func TestDatabaseNormalisesNumbersAsGoDoes(t *testing.T) {
 		for i := range number {
 			number[i] = alphabet[r.IntN(len(alphabet))]
 		}
-		d := &documents.Document{ID: uuid.Must(uuid.NewV7()), Class: documents.ClassInvoice, Number: string(number)}
+		d := &model.Document{ID: uuid.Must(uuid.NewV7()), Class: model.ClassInvoice, Number: string(number)}
 		rows = append(rows, documents.Row{Document: d, State: documents.StateLive})
 		for _, form := range documents.NumberForms(d.Number) {
 			forms, owners = append(forms, form), append(owners, d.ID)

@@ -6,7 +6,7 @@ import (
 )
 
 // addNumber adds n with its scale, null where there is none.
-func addNumber(c *pgbulk.Column, n Number) {
+func addNumber(c *pgbulk.Column, n model.Number) {
 	if !n.Valid() {
 		c.Null()
 		return

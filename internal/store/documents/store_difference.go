@@ -11,12 +11,12 @@ import (
 )
 
 // AddMoney adds m to the sum for its currency, and returns the sums ordered by currency.
-func AddMoney(sums []Money, m Money) []Money {
-	i, found := slices.BinarySearchFunc(sums, m, func(a, b Money) int { return strings.Compare(a.Currency, b.Currency) })
+func AddMoney(sums []model.Money, m model.Money) []model.Money {
+	i, found := slices.BinarySearchFunc(sums, m, func(a, b model.Money) int { return strings.Compare(a.Currency, b.Currency) })
 	if !found {
 		return slices.Insert(sums, i, m)
 	}
-	sums[i].Amount = NumberOf(sums[i].Amount.Decimal().Add(m.Amount.Decimal()))
+	sums[i].Amount = model.NumberOf(sums[i].Amount.Decimal().Add(m.Amount.Decimal()))
 	return sums
 }
 
@@ -40,7 +40,7 @@ func (c *Change) End(partner string, id uuid.UUID) {
 
 // QueueDifference reads by how much the change alters the sum owed for live invoices, for each currency. Queue it
 // after the change's own statements. decision is the alert by which omitted documents were cancelled.
-func (c *Change) QueueDifference(b *pgx.Batch, decision uuid.UUID, sums *[]Money) {
+func (c *Change) QueueDifference(b *pgx.Batch, decision uuid.UUID, sums *[]model.Money) {
 	if len(c.ids) == 0 {
 		return
 	}
@@ -54,14 +54,14 @@ func (c *Change) QueueDifference(b *pgx.Batch, decision uuid.UUID, sums *[]Money
 			else coalesce(d.superseded_by, d.cancelled_by) = any($3::uuid[] || $4::uuid) end`,
 		c.partners, c.ids, append([]uuid.UUID{}, c.posted...), decision,
 	).Query(func(rows pgx.Rows) error {
-		var d Document
+		var d model.Document
 		var posted bool
 		columns := []any{&posted, &d.Class, &d.TypeCode, &d.Function, &d.Currency, &d.Totals.Payable, &d.Totals.TaxInclusive}
 		_, err := pgx.ForEachRow(rows, columns, func() error {
 			if owed := d.Owed(); owed.Valid() && posted {
-				*sums = AddMoney(*sums, Money{Currency: d.Currency, Amount: owed})
+				*sums = AddMoney(*sums, model.Money{Currency: d.Currency, Amount: owed})
 			} else if owed.Valid() {
-				*sums = AddMoney(*sums, Money{Currency: d.Currency, Amount: model.Neg(owed)})
+				*sums = AddMoney(*sums, model.Money{Currency: d.Currency, Amount: model.Neg(owed)})
 			}
 			return nil
 		})

@@ -8,6 +8,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // What most of a partner's documents have may find all of them, index or not. Here are
@@ -63,7 +65,7 @@ select 'acme', document_id, 2, lpad(substr(number, 5), 18, '0') from document wh
 		"the order of all, and a currency":                     {Filter{OrderReference: "F", Currency: "CHF"}, francs, 20},
 		"an SSCC of zeros, and a currency":                     {Filter{SSCC: zeros, Currency: "CHF"}, francs, 20},
 		"all of them, and an item that none has":               {Filter{NumberPrefix: "INV", OrderReference: "F", SSCC: zeros, Item: "x"}, "", 20},
-		"numbers that all begin alike, of a class":             {Filter{NumberPrefix: "INV", Class: ClassInvoice}, "", 20},
+		"numbers that all begin alike, of a class":             {Filter{NumberPrefix: "INV", Class: model.ClassInvoice}, "", 20},
 		"numbers of which few begin so, and an item":           {Filter{NumberPrefix: "OLD-", Item: "x"}, "", 1},
 		"few numbers of the order of all, and a currency":      {Filter{NumberPrefix: "OLD-", OrderReference: "F", Currency: "CHF"}, "OLD-7", 1},
 		"a number, and the order of all":                       {Filter{Number: "INV-177", OrderReference: "F"}, "INV-177", 1},
@@ -90,7 +92,7 @@ select 'acme', document_id, 2, lpad(substr(number, 5), 18, '0') from document wh
 		})
 	}
 	t.Run("few are not sought by the key, through all that came since", func(t *testing.T) {
-		f := Filter{Partner: "acme", NumberPrefix: "OLD-", Class: ClassDespatch}
+		f := Filter{Partner: "acme", NumberPrefix: "OLD-", Class: model.ClassDespatch}
 		sql, args := listSQL(f.conditions(), 1, true)
 		if plan := explained(t, pool, sql, args); !strings.Contains(plan, "document_number") || strings.Contains(plan, "document_pkey") {
 			t.Error(plan)

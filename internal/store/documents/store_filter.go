@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/mapping"
 )
 
@@ -46,7 +47,7 @@ type Filter struct {
 	LineOrder            string // order reference of a line
 	Item                 string // a line's GTIN, supplier item number or buyer item number
 	Currency             string
-	AmountFrom, AmountTo Number // inclusive range of the amount due or, if that is absent, the total with tax
+	AmountFrom, AmountTo model.Number // inclusive range of the amount due or, if that is absent, the total with tax
 	State                State
 	Report               string // a Reported, or NoReport
 	Finding              string // the code of a stored finding

@@ -34,16 +34,16 @@ func searched(t *testing.T, pool *pgxpool.Pool) map[uuid.UUID]string {
 	add("RE-1", "invoic-d96a.edi", func(r *Row) {
 		d := r.Document
 		d.OrderReference, d.Currency, d.IssueDate = "PO-1", "EUR", "2026-11-27"
-		d.Supplier = Name{ID: "9520001000010", Name: "Muster Kaffee GmbH"}
-		d.Totals = Totals{Payable: maptest.Amount(t, "119.00")}
-		d.Lines = []Line{{No: "1", GTIN: "9520000001018", OrderReference: "PO-9"}, {No: "2", SupplierItem: "S-7"}}
+		d.Supplier = model.Name{ID: "9520001000010", Name: "Muster Kaffee GmbH"}
+		d.Totals = model.Totals{Payable: maptest.Amount(t, "119.00")}
+		d.Lines = []model.Line{{No: "1", GTIN: "9520000001018", OrderReference: "PO-9"}, {No: "2", SupplierItem: "S-7"}}
 	})
 	add("RE-2", "invoic-d96a.edi", func(r *Row) {
 		d := r.Document
 		d.TypeCode, d.OrderReference, d.Currency, d.IssueDate = "381", "PO-2", "CHF", "2026-10-01"
-		d.Supplier, d.Buyer = Name{Name: "100% Tee_Haus"}, Name{ID: "B-1", Name: "Nord"}
-		d.Totals = Totals{TaxInclusive: maptest.Amount(t, "-50")}
-		d.Lines = []Line{{BuyerItem: "B-7"}}
+		d.Supplier, d.Buyer = model.Name{Name: "100% Tee_Haus"}, model.Name{ID: "B-1", Name: "Nord"}
+		d.Totals = model.Totals{TaxInclusive: maptest.Amount(t, "-50")}
+		d.Lines = []model.Line{{BuyerItem: "B-7"}}
 	})
 	add("RX-3", "invoic-d96a.edi", func(r *Row) { r.State, r.Document.OrderReference, r.Document.IssueDate = StateHeld, "", "" })
 	add("LS-4", "desadv-d96a.edi", func(*Row) {})
@@ -98,11 +98,11 @@ func TestSearch(t *testing.T) {
 		"by GTIN":                               {Filter{Item: "9520000001018"}, "RE-1"},
 		"by the supplier's item":                {Filter{Item: "S-7"}, "RE-1"},
 		"by the buyer's item":                   {Filter{Item: "B-7"}, "RE-2"},
-		"by class":                              {Filter{Class: ClassDespatch}, "LS-4"},
+		"by class":                              {Filter{Class: model.ClassDespatch}, "LS-4"},
 		"by type":                               {Filter{TypeCode: "381"}, "RE-2"},
-		"by the first day of issue":             {Filter{Class: ClassInvoice, IssueFrom: "2026-11-27"}, "RE-1"},
-		"by the last day of issue":              {Filter{Class: ClassInvoice, IssueTo: "2026-11-26"}, "RE-2"},
-		"by the supplier's id":                  {Filter{Class: ClassInvoice, Supplier: "9520001000010", Currency: "EUR", IssueFrom: "2026-11-27"}, "RE-1"},
+		"by the first day of issue":             {Filter{Class: model.ClassInvoice, IssueFrom: "2026-11-27"}, "RE-1"},
+		"by the last day of issue":              {Filter{Class: model.ClassInvoice, IssueTo: "2026-11-26"}, "RE-2"},
+		"by the supplier's id":                  {Filter{Class: model.ClassInvoice, Supplier: "9520001000010", Currency: "EUR", IssueFrom: "2026-11-27"}, "RE-1"},
 		"by a part of the name in another case": {Filter{Supplier: "KAFFEE G"}, "RE-1"},
 		"by a name that SQL would understand":   {Filter{Supplier: "100% tee_"}, "RE-2"},
 		"by one that it must not":               {Filter{Supplier: "%"}, "RE-2"},
@@ -111,15 +111,15 @@ func TestSearch(t *testing.T) {
 		"by an amount that is due":              {Filter{AmountFrom: maptest.Amount(t, "119"), AmountTo: maptest.Amount(t, "119.000")}, "RE-1"},
 		"by an amount below zero":               {Filter{AmountTo: maptest.Amount(t, "0")}, "RE-2"},
 		"by state":                              {Filter{State: StateHeld}, "RX-3"},
-		"by what counts":                        {Filter{Class: ClassInvoice, Live: true}, "RE-1 RE-2"},
+		"by what counts":                        {Filter{Class: model.ClassInvoice, Live: true}, "RE-1 RE-2"},
 		"by a report":                           {Filter{Report: string(Posted)}, "RE-1"},
-		"by none":                               {Filter{Report: NoReport, Class: ClassInvoice}, "RE-2 RX-3"},
+		"by none":                               {Filter{Report: NoReport, Class: model.ClassInvoice}, "RE-2 RX-3"},
 		"by finding":                            {Filter{Finding: "line-total"}, "RE-2"},
 		"by a finding that none has":            {Filter{Finding: "total"}, ""},
 		"received by now":                       {Filter{ReceivedFrom: now.Add(-time.Hour), ReceivedTo: now.Add(time.Hour)}, "RE-1 RE-2 RX-3 LS-4"},
 		"received before":                       {Filter{ReceivedTo: now.Add(-time.Hour)}, ""},
 		"received later":                        {Filter{ReceivedFrom: now.Add(time.Hour)}, ""},
-		"by all at once": {Filter{NumberPrefix: "RE", OrderReference: "PO-1", Class: ClassInvoice, TypeCode: "380", IssueFrom: "2026-01-01", IssueTo: "2026-12-31",
+		"by all at once": {Filter{NumberPrefix: "RE", OrderReference: "PO-1", Class: model.ClassInvoice, TypeCode: "380", IssueFrom: "2026-01-01", IssueTo: "2026-12-31",
 			ReceivedFrom: now.Add(-time.Hour), ReceivedTo: now.Add(time.Hour), Supplier: "kaffee", LineOrder: "PO-9", Item: "S-7", Currency: "EUR",
 			AmountFrom: maptest.Amount(t, "1"), AmountTo: maptest.Amount(t, "1000"), State: StateLive, Live: true, Report: "posted"}, "RE-1"},
 	} {
@@ -171,17 +171,17 @@ func TestOrdersWithLongReferences(t *testing.T) {
 		text  func(order string) []byte
 		class string
 	}{
-		"an invoice":        {func(order string) []byte { return maptest.InvoicText("RFF+ON:" + order) }, ClassInvoice},
-		"a despatch advice": {func(order string) []byte { return maptest.Despatched(t, "RFF+ON:BE-1", "RFF+ON:"+order) }, ClassDespatch},
+		"an invoice":        {func(order string) []byte { return maptest.InvoicText("RFF+ON:" + order) }, model.ClassInvoice},
+		"a despatch advice": {func(order string) []byte { return maptest.Despatched(t, "RFF+ON:BE-1", "RFF+ON:"+order) }, model.ClassDespatch},
 		"an invoice of X12": {func(order string) []byte {
 			return maptest.Change(t, maptest.Sample(t, "invoice-810-004010.edi"), orderOf(t, "invoice-810-004010.edi"), order)
-		}, ClassInvoice},
+		}, model.ClassInvoice},
 		"a ship notice of X12": {func(order string) []byte {
 			return maptest.Change(t, maptest.Sample(t, "ship-notice-856-005010.edi"), orderOf(t, "ship-notice-856-005010.edi"), order)
-		}, ClassDespatch},
+		}, model.ClassDespatch},
 		"any message of anyone": {func(order string) []byte {
 			return maptest.Interchange([]string{"UNH+1+RECADV:D:96A:UN", "BGM+220+PO-7+9", "RFF+ON:" + order})
-		}, ClassGeneric},
+		}, model.ClassGeneric},
 	} {
 		t.Run(name+" is stored, and found within a time", func(t *testing.T) {
 			for order, indexed := range map[string]bool{long: false, long[:mapping.MaxIndexed+1]: false, long[:mapping.MaxIndexed]: true} {
@@ -193,7 +193,7 @@ func TestOrdersWithLongReferences(t *testing.T) {
 				d.ID = newID(t)
 				partner := name + " " + fmt.Sprint(len(order))
 				write(t, pool, partner, Row{Document: d, State: StateLive, MessageID: "unb:x"})
-				if c.class == ClassGeneric {
+				if c.class == model.ClassGeneric {
 					continue
 				}
 				f := Filter{Partner: partner, OrderReference: order}
@@ -226,7 +226,7 @@ func TestWhatIsTooWide(t *testing.T) {
 		want string // the conditions that no index serves; "" if it is taken
 	}{
 		"everything":                            {Filter{}, ""},
-		"what counts of a class":                {Filter{Class: ClassInvoice, Live: true}, ""},
+		"what counts of a class":                {Filter{Class: model.ClassInvoice, Live: true}, ""},
 		"a currency":                            {Filter{Currency: "EUR"}, "currency"},
 		"a currency and an item":                {Filter{Currency: "EUR", Item: "x"}, "item currency"},
 		"a currency under a number":             {Filter{Currency: "EUR", Number: "x"}, ""},
@@ -283,7 +283,7 @@ select 'acme', document_id, 1, lpad(substr(number, 4), 18, '0') from document`,
 		"document_order":         {OrderReference: "PO-77"},
 		"document_package_unit":  {SSCC: "000000000000000077"},
 		"document_pkey":          {Currency: "EUR", ReceivedFrom: time.Now().Add(-time.Hour)},
-		"document_pkey ":         {Class: ClassInvoice, Live: true},
+		"document_pkey ":         {Class: model.ClassInvoice, Live: true},
 	} {
 		f.Partner = "acme"
 		c := f.conditions()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
@@ -18,26 +19,26 @@ func TestSearchByBatchAndSSCC(t *testing.T) {
 	t.Parallel()
 	pool := testPool(t)
 	store, names := Store{Pool: pool}, map[uuid.UUID]string{}
-	add := func(partner, name string, change func(d *Document)) {
+	add := func(partner, name string, change func(d *model.Document)) {
 		r := row(t, "desadv-d96a.edi")
 		r.MessageID, r.Document.Number, r.Document.Lines, r.Document.Packages = name, name, nil, nil
 		change(r.Document)
 		names[r.Document.ID] = name
 		write(t, pool, partner, r)
 	}
-	lot := []Reference{{Role: "batch", Number: "K3"}}
-	add("acme", "line", func(d *Document) { d.Lines = []Line{{Batch: "K1"}} })
-	add("acme", "second", func(d *Document) {
-		d.Lines = []Line{{Batch: "K1", Detail: &LineDetail{Batches: []Batch{{Number: "K1"}, {Number: "K2"}}}}}
+	lot := []model.Reference{{Role: "batch", Number: "K3"}}
+	add("acme", "line", func(d *model.Document) { d.Lines = []model.Line{{Batch: "K1"}} })
+	add("acme", "second", func(d *model.Document) {
+		d.Lines = []model.Line{{Batch: "K1", Detail: &model.LineDetail{Batches: []model.Batch{{Number: "K1"}, {Number: "K2"}}}}}
 	})
-	add("acme", "package", func(d *Document) {
-		d.Packages = []Package{{Detail: &PackageDetail{References: lot, Identifiers: []Identifier{{Value: "K4", Scheme: "BX"}}}}}
+	add("acme", "package", func(d *model.Document) {
+		d.Packages = []model.Package{{Detail: &model.PackageDetail{References: lot, Identifiers: []model.Identifier{{Value: "K4", Scheme: "BX"}}}}}
 	})
-	add("acme", "header", func(d *Document) { d.Detail.References = lot })
-	add("acme", "range", func(d *Document) {
-		d.Packages = []Package{{SSCC: "395203100000000016", Detail: &PackageDetail{SSCCTo: "395203100000000030"}}}
+	add("acme", "header", func(d *model.Document) { d.Detail.References = lot })
+	add("acme", "range", func(d *model.Document) {
+		d.Packages = []model.Package{{SSCC: "395203100000000016", Detail: &model.PackageDetail{SSCCTo: "395203100000000030"}}}
 	})
-	add("other", "foreign", func(d *Document) { d.Detail.References, d.Lines = lot, []Line{{Batch: "K1"}} })
+	add("other", "foreign", func(d *model.Document) { d.Detail.References, d.Lines = lot, []model.Line{{Batch: "K1"}} })
 	for _, c := range []struct {
 		f    Filter
 		want string
@@ -95,9 +96,9 @@ func TestSearchByBatchAndSSCC(t *testing.T) {
 }
 
 // searchable lists the batch numbers and SSCCs that the store indexes for d.
-func searchable(d *Document) []string {
+func searchable(d *model.Document) []string {
 	var all []string
-	add := func(references []Reference, identifiers ...Identifier) {
+	add := func(references []model.Reference, identifiers ...model.Identifier) {
 		for _, r := range references {
 			if r.Role == mapping.RoleBatch {
 				all = append(all, r.Number)
@@ -187,7 +188,7 @@ func TestBatchesAndSSCCsAreFoundAnywhere(t *testing.T) {
 			</IncludedReferencedProduct>`, "K1 K2 K3", ""},
 	} {
 		t.Run(fmt.Sprint(i, " ", c.kind), func(t *testing.T) {
-			d, errs := maptest.GoodsMessage(t, Map, c.kind, c.segments)
+			d, errs := maptest.GoodsMessage(t, readers.Map, c.kind, c.segments)
 			want := strings.Fields(maptest.SSCCs.Replace(c.want))
 			if got := searchable(d); !slices.Equal(got, want) {
 				t.Errorf("%s: got %v, want %v", c.segments, got, want)

@@ -16,7 +16,7 @@ import (
 type lineRecord []byte
 
 // set replaces the record, and reports whether the line may have a batch number.
-func (r *lineRecord) set(position int, l *Line, details *detailEncoder) (mayHaveBatch bool, err error) {
+func (r *lineRecord) set(position int, l *model.Line, details *detailEncoder) (mayHaveBatch bool, err error) {
 	rest, err := details.encode(l)
 	if err != nil {
 		return false, err
@@ -51,7 +51,7 @@ type detailEncoder struct {
 
 // encode returns nil if the line has no detail, and an error if jsonb cannot store it. The result is valid until the next
 // call.
-func (e *detailEncoder) encode(l *Line) ([]byte, error) {
+func (e *detailEncoder) encode(l *model.Line) ([]byte, error) {
 	if l.Detail == nil {
 		return nil, nil
 	}
@@ -103,7 +103,7 @@ func (r *lineRecord) text(fields ...string) {
 	}
 }
 
-func (r *lineRecord) number(fields ...Number) {
+func (r *lineRecord) number(fields ...model.Number) {
 	for _, n := range fields {
 		if *r = append(*r, ','); n.Valid() {
 			*r = model.AppendNumber(n, *r)

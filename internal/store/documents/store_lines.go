@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
@@ -147,7 +148,7 @@ func (c *lineColumns) queue(b *pgx.Batch) (err error) {
 
 // scanLines visits the lines after line number after, up to and including last. It reads the tables instead of the
 // view, so that a page of a long document decompresses only its own packs.
-func scanLines(ctx context.Context, q Querier, s selection, after, last int, visit func(uuid.UUID, *Line)) error {
+func scanLines(ctx context.Context, q Querier, s selection, after, last int, visit func(uuid.UUID, *model.Line)) error {
 	rows, err := pgrows.Generic(q).Query(ctx, forEachSelected(`
 select document_id, line_no, sub_of, coalesce(package, 0), gtin, supplier_item, buyer_item, description, quantity, unit, ordered_quantity, price,
   price_basis, price_unit, net_amount, tax_category, tax_rate, order_reference, order_line, batch,
@@ -165,7 +166,7 @@ order by line`), s.partners, s.ids, after, last)
 	}
 	defer rows.Close()
 	var id uuid.UUID
-	var l Line
+	var l model.Line
 	var rest []byte
 	// pgx scans a plain array directly, but a uuid.UUID through its text form.
 	fields := []any{(*[16]byte)(&id), orEmpty{&l.No}, orEmpty{&l.SubOf}, &l.Package, orEmpty{&l.GTIN},
@@ -173,7 +174,7 @@ order by line`), s.partners, s.ids, after, last)
 		&l.Price, &l.PriceBasis, orEmpty{&l.PriceUnit}, &l.NetAmount, orEmpty{&l.TaxCategory}, &l.TaxRate,
 		orEmpty{&l.OrderReference}, orEmpty{&l.OrderLine}, orEmpty{&l.Batch}, orEmpty{&l.BestBefore}, &rest}
 	for rows.Next() {
-		l = Line{}
+		l = model.Line{}
 		err := rows.Scan(fields...)
 		if err == nil && rest != nil {
 			err = json.Unmarshal(rest, &l.Detail)

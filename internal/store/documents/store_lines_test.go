@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Lines travel in the text form of a composite type, in which several characters have a meaning.
@@ -24,31 +26,31 @@ func TestLineTextIsStoredAsItIs(t *testing.T) {
 	}
 	var rows []Row
 	var ids []uuid.UUID
-	want := map[uuid.UUID][]Line{}
+	want := map[uuid.UUID][]model.Line{}
 	for _, count := range []int{1, 0, 99, 100, 101, 230} {
 		r := row(t, "desadv-d96a.edi")
 		d := r.Document
-		d.Lines, d.LineCount = make([]Line, count), count
+		d.Lines, d.LineCount = make([]model.Line, count), count
 		for i := range d.Lines {
 			l := &d.Lines[i]
-			*l = Line{No: text(), SubOf: text(), GTIN: text(), SupplierItem: text(), BuyerItem: text(), Description: text(), Unit: text(),
+			*l = model.Line{No: text(), SubOf: text(), GTIN: text(), SupplierItem: text(), BuyerItem: text(), Description: text(), Unit: text(),
 				PriceUnit: text(), TaxCategory: text(), OrderReference: text(), OrderLine: text(), Package: random.IntN(2)}
 			switch random.IntN(8) {
 			case 0:
 				l.Batch, l.BestBefore = text(), "2027-01-31"
 			case 1:
-				l.Detail = &LineDetail{Origin: text() + "<"}
+				l.Detail = &model.LineDetail{Origin: text() + "<"}
 			}
 			want[d.ID] = append(want[d.ID], *l)
 		}
 		rows, ids = append(rows, r), append(ids, d.ID)
 	}
 	write(t, pool, "acme", rows...)
-	got := map[uuid.UUID][]Line{}
-	if err := EachLine(t.Context(), pool, "acme", ids, func(id uuid.UUID, l *Line) { got[id] = append(got[id], *l) }); err != nil {
+	got := map[uuid.UUID][]model.Line{}
+	if err := EachLine(t.Context(), pool, "acme", ids, func(id uuid.UUID, l *model.Line) { got[id] = append(got[id], *l) }); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(want, got, cmp.Comparer(func(a, b Number) bool { return a.Valid() == b.Valid() })); diff != "" {
+	if diff := cmp.Diff(want, got, cmp.Comparer(func(a, b model.Number) bool { return a.Valid() == b.Valid() })); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -68,13 +70,13 @@ func TestPackedLines(t *testing.T) {
 	add := func(t *testing.T, partner string) uuid.UUID {
 		r := row(t, "desadv-d96a.edi")
 		d := r.Document
-		d.Lines, d.LineCount = make([]Line, total), total
+		d.Lines, d.LineCount = make([]model.Line, total), total
 		for i := range d.Lines {
 			d.Lines[i].No = strconv.Itoa(i + 1)
 		}
 		d.Lines[0].Batch, d.Lines[99].Batch = "K1", "K2"
-		d.Lines[100].Detail = &LineDetail{Identifiers: []Identifier{{Value: "K3", Scheme: "BX"}}}
-		d.Lines[101].Detail = &LineDetail{Origin: "DE"}
+		d.Lines[100].Detail = &model.LineDetail{Identifiers: []model.Identifier{{Value: "K3", Scheme: "BX"}}}
+		d.Lines[101].Detail = &model.LineDetail{Origin: "DE"}
 		write(t, pool, partner, r)
 		return d.ID
 	}
@@ -92,7 +94,7 @@ func TestPackedLines(t *testing.T) {
 			for n := after + 1; n <= min(after+3, total); n++ {
 				want = append(want, strconv.Itoa(n))
 			}
-			err := scanLines(ctx, pool, selectOne("acme", id), after, after+3, func(_ uuid.UUID, l *Line) { got = append(got, l.No) })
+			err := scanLines(ctx, pool, selectOne("acme", id), after, after+3, func(_ uuid.UUID, l *model.Line) { got = append(got, l.No) })
 			if err != nil || !slices.Equal(got, want) {
 				t.Fatalf("after %d: %v, %v", after, got, err)
 			}
@@ -101,18 +103,18 @@ func TestPackedLines(t *testing.T) {
 	t.Run("a short document is one pack unless a line has a batch number", func(t *testing.T) {
 		pool := testPool(t)
 		for name, c := range map[string]struct {
-			line Line
+			line model.Line
 			rows int
 		}{
-			"none":      {Line{Detail: &LineDetail{Origin: "DE"}}, 0},
-			"column":    {Line{Batch: "K"}, 1},
-			"bx":        {Line{Detail: &LineDetail{Identifiers: []Identifier{{Value: "K", Scheme: "BX"}}}}, 1},
-			"nb":        {Line{Detail: &LineDetail{Identifiers: []Identifier{{Value: "K", Scheme: "NB"}}}}, 1},
-			"batches":   {Line{Detail: &LineDetail{Batches: []Batch{{Number: "K"}}}}, 1},
-			"reference": {Line{Detail: &LineDetail{References: []Reference{{Role: "batch", Number: "K"}}}}, 1},
+			"none":      {model.Line{Detail: &model.LineDetail{Origin: "DE"}}, 0},
+			"column":    {model.Line{Batch: "K"}, 1},
+			"bx":        {model.Line{Detail: &model.LineDetail{Identifiers: []model.Identifier{{Value: "K", Scheme: "BX"}}}}, 1},
+			"nb":        {model.Line{Detail: &model.LineDetail{Identifiers: []model.Identifier{{Value: "K", Scheme: "NB"}}}}, 1},
+			"batches":   {model.Line{Detail: &model.LineDetail{Batches: []model.Batch{{Number: "K"}}}}, 1},
+			"reference": {model.Line{Detail: &model.LineDetail{References: []model.Reference{{Role: "batch", Number: "K"}}}}, 1},
 		} {
 			r := row(t, "desadv-d96a.edi")
-			r.Document.Lines, r.Document.LineCount = []Line{{No: "1"}, c.line}, 2
+			r.Document.Lines, r.Document.LineCount = []model.Line{{No: "1"}, c.line}, 2
 			write(t, pool, name, r)
 			var rows, packs, lines int
 			err := pool.QueryRow(ctx, `select (select count(*) from document_line_row where partner_id = $1),

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
@@ -72,21 +73,21 @@ func (s Store) GetParts(ctx context.Context, partner string, ids []uuid.UUID, pa
 }
 
 // Lines returns up to n lines of d, after the first offset. If d has been purged, the error wraps ErrNotFound.
-func (s Store) Lines(ctx context.Context, d *Stored, offset, n int) ([]Line, error) {
+func (s Store) Lines(ctx context.Context, d *Stored, offset, n int) ([]model.Line, error) {
 	if n = min(n, d.LineCount-offset); n <= 0 {
 		return nil, nil
 	}
-	into := &Stored{Document: Document{Lines: make([]Line, 0, n)}}
+	into := &Stored{Document: model.Document{Lines: make([]model.Line, 0, n)}}
 	err := loadLines(ctx, s.Pool, selectOne(d.Partner, d.ID), map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
 	return into.Lines, rangeError(d, err, len(into.Lines) == n)
 }
 
 // Packages is like Lines. Package.Parent and Line.Package remain positions in the whole document.
-func (s Store) Packages(ctx context.Context, d *Stored, offset, n int) ([]Package, error) {
+func (s Store) Packages(ctx context.Context, d *Stored, offset, n int) ([]model.Package, error) {
 	if n = min(n, d.PackageCount-offset); n <= 0 {
 		return nil, nil
 	}
-	into := &Stored{Document: Document{Packages: make([]Package, 0, n)}}
+	into := &Stored{Document: model.Document{Packages: make([]model.Package, 0, n)}}
 	err := loadPackages(ctx, s.Pool, selectOne(d.Partner, d.ID), map[uuid.UUID]*Stored{d.ID: into}, offset, offset+n)
 	return into.Packages, rangeError(d, err, len(into.Packages) == n)
 }
@@ -182,7 +183,7 @@ where `+isSelected), args...)
 }
 
 func loadLines(ctx context.Context, q Querier, s selection, of map[uuid.UUID]*Stored, after, last int) error {
-	return scanLines(ctx, q, s, after, last, func(id uuid.UUID, l *Line) {
+	return scanLines(ctx, q, s, after, last, func(id uuid.UUID, l *model.Line) {
 		if d := of[id]; d != nil {
 			d.Lines = append(d.Lines, *l)
 		}
@@ -199,7 +200,7 @@ func Headers(ctx context.Context, q Querier, partner string, ids []uuid.UUID) ([
 }
 
 // EachLine passes the lines of the given documents to visit, in order, without holding them all in memory.
-func EachLine(ctx context.Context, q Querier, partner string, ids []uuid.UUID, visit func(document uuid.UUID, l *Line)) error {
+func EachLine(ctx context.Context, q Querier, partner string, ids []uuid.UUID, visit func(document uuid.UUID, l *model.Line)) error {
 	if err := scanLines(ctx, q, refsOf(partner, ids).selection(), 0, math.MaxInt32, visit); err != nil {
 		return fmt.Errorf("lines of documents of %s: %w", partner, err)
 	}
@@ -219,7 +220,7 @@ order by package`), s.partners, s.ids, after, last)
 	defer rows.Close()
 	for rows.Next() {
 		var id uuid.UUID
-		var p Package
+		var p model.Package
 		var rest []byte
 		err := rows.Scan(&id, &p.Parent, orEmpty{&p.HierarchyID}, orEmpty{&p.HierarchyParent}, orEmpty{&p.Level}, orEmpty{&p.Type}, &p.Quantity,
 			orEmpty{&p.SSCC}, &p.SSCCValid, orEmpty{&p.Marks}, &p.GrossWeight, orEmpty{&p.WeightUnit}, &rest)

@@ -28,7 +28,7 @@ type numericCodec struct{ pgxdecimal.NumericCodec }
 
 // PlanScan implements pgtype.Codec.
 func (c numericCodec) PlanScan(m *pgtype.Map, oid uint32, format int16, target any) pgtype.ScanPlan {
-	if _, ok := target.(*Number); ok && format == pgtype.BinaryFormatCode {
+	if _, ok := target.(*model.Number); ok && format == pgtype.BinaryFormatCode {
 		return scanNumber{}
 	}
 	return c.NumericCodec.PlanScan(m, oid, format, target)
@@ -43,8 +43,8 @@ var errNumeric = errors.New("the numeric value is not a valid amount")
 
 // Scan implements pgtype.ScanPlan.
 func (scanNumber) Scan(src []byte, target any) error {
-	n := target.(*Number)
-	*n = Number{}
+	n := target.(*model.Number)
+	*n = model.Number{}
 	if src == nil {
 		return nil
 	}

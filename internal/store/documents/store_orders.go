@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
@@ -61,23 +62,23 @@ order by 1`, partner, orders, classes)
 // EachCitingOrders visits the partner's documents whose header may cite one of the orders: the numbers are equal but for
 // case, zeros and characters other than ASCII letters and digits. It omits test documents. Only the ID, Class, TypeCode
 // and OrderReference of d are set, and d is reused.
-func EachCitingOrders(ctx context.Context, q Querier, partner string, orders []string, visit func(order string, d *Document)) error {
+func EachCitingOrders(ctx context.Context, q Querier, partner string, orders []string, visit func(order string, d *model.Document)) error {
 	refs := make(Refs, len(orders))
 	for i, number := range orders {
 		refs[i] = Ref{Partner: partner, Number: number}
 	}
-	return refs.EachCiting(ctx, q, func(order Ref, d *Document) { visit(order.Number, d) })
+	return refs.EachCiting(ctx, q, func(order Ref, d *model.Document) { visit(order.Number, d) })
 }
 
 // EachCiting is like [EachCitingOrders] for orders that are given by Partner and Number.
-func (refs Refs) EachCiting(ctx context.Context, q Querier, visit func(order Ref, d *Document)) error {
+func (refs Refs) EachCiting(ctx context.Context, q Querier, visit func(order Ref, d *model.Document)) error {
 	var partners, numbers []string
 	for _, r := range refs {
 		partners = append(partners, r.Partner)
 		numbers = append(numbers, r.Number)
 	}
 	var order Ref
-	var d Document
+	var d model.Document
 	fields := []any{&order.Partner, &order.Number, &d.ID, &d.Class, &d.TypeCode, &d.OrderReference}
 	const key = `regexp_replace(upper(order_reference collate "C"), '[^A-Z1-9]+', '', 'g')`
 	err := pgrows.Each(ctx, q, fields, func() { visit(order, &d) }, `
@@ -97,8 +98,8 @@ where not d.test`, partners, numbers)
 
 // QueueReplaceFindings replaces those findings of a stored document that have one of the codes. It serves checks that
 // run after the document was received. No other part of the detail may ever change; see [Recent].
-func QueueReplaceFindings(b *pgx.Batch, partner string, id uuid.UUID, codes []string, findings []Finding) error {
-	added, err := json.Marshal(append([]Finding{}, findings...))
+func QueueReplaceFindings(b *pgx.Batch, partner string, id uuid.UUID, codes []string, findings []model.Finding) error {
+	added, err := json.Marshal(append([]model.Finding{}, findings...))
 	if err != nil {
 		return fmt.Errorf("encode the findings of document %s: %w", id, err)
 	}
@@ -138,10 +139,10 @@ order by 1, 2`, partners, ids, n)
 
 // OrderCitations visits up to limit documents of each Ref's partner whose IDs are lower than the Ref's, newest first. Only
 // the ID, Class, TypeCode, Test and OrderReference of d are set, and d is reused.
-func (refs Refs) OrderCitations(ctx context.Context, q Querier, limit int, visit func(partner string, d *Document)) error {
+func (refs Refs) OrderCitations(ctx context.Context, q Querier, limit int, visit func(partner string, d *model.Document)) error {
 	partners, ids := refs.Arrays()
 	var partner string
-	var d Document
+	var d model.Document
 	fields := []any{&partner, &d.ID, &d.Class, &d.TypeCode, &d.Test, &d.OrderReference}
 	err := pgrows.Each(ctx, q, fields, func() { visit(partner, &d) }, `
 select k.partner, d.* from unnest($1::text[], $2::uuid[]) as k (partner, id) cross join lateral (

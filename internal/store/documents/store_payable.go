@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
@@ -20,7 +21,7 @@ type Twin struct {
 	Partner string
 	ID      uuid.UUID
 	Number  string
-	Header  *Document // its class, parties and references, which may show that it is no duplicate
+	Header  *model.Document // its class, parties and references, which may show that it is no duplicate
 }
 
 // MaxTwins bounds the invoices that are returned for one fingerprint.
@@ -93,8 +94,8 @@ func QueueForgetAccounts(b *pgx.Batch, digests []int64) {
 // accounts are not recorded.
 type Unscreened struct {
 	Partner, Issuer string
-	Date            string // if not empty, only live invoices of this date and total are selected
-	Total           Number // the amount due, or else the total with tax
+	Date            string       // if not empty, only live invoices of this date and total are selected
+	Total           model.Number // the amount due, or else the total with tax
 }
 
 // QueueUnscreened queues a lookup of at most limit invoices for each selection, newest first.

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
@@ -50,9 +51,9 @@ func testCachedPlans(t *testing.T, maintenance string) {
 	add := func(partner string, n int) documents.Ref {
 		rows := make([]documents.Row, n)
 		for i := range rows {
-			rows[i] = documents.Row{State: documents.StateLive, Document: &documents.Document{
-				ID: uuid.Must(uuid.NewV7()), Class: documents.ClassInvoice, LineCount: 2, PackageCount: 1,
-				Lines: []documents.Line{{No: "1"}, {No: "2", Batch: "B"}}, Packages: []documents.Package{{}}}}
+			rows[i] = documents.Row{State: documents.StateLive, Document: &model.Document{
+				ID: uuid.Must(uuid.NewV7()), Class: model.ClassInvoice, LineCount: 2, PackageCount: 1,
+				Lines: []model.Line{{No: "1"}, {No: "2", Batch: "B"}}, Packages: []model.Package{{}}}}
 		}
 		var b pgx.Batch
 		check(documents.Queue(&b, partner, rows))

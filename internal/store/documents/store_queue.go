@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/protocol/header"
 )
@@ -25,7 +26,7 @@ const (
 // Row is a document to insert, with its origin.
 type Row struct {
 	Partner          string // for QueueInParts; Queue takes it as an argument
-	Document         *Document
+	Document         *model.Document
 	State            State
 	MessageID        string // interchange key
 	Epoch            int
@@ -245,7 +246,7 @@ func queuePackages(b *pgx.Batch, rows []Row, flush func() error) error {
 	return c.queue(b)
 }
 
-func (c *packageColumns) add(partner string, id uuid.UUID, position int, p *Package) {
+func (c *packageColumns) add(partner string, id uuid.UUID, position int, p *model.Package) {
 	c.count++
 	c.partner.Text(partner)
 	c.id.UUID(id)

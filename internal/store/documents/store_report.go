@@ -11,6 +11,8 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Reported is the processing status that a consumer, such as an ERP system, reports for a document. The zero value
@@ -40,7 +42,7 @@ type Report struct {
 	Note   string    `json:"note,omitempty"`
 	Number string    `json:"erp_number,omitempty"` // The number of the entry in the ERP.
 	// Total is the total of the ERP's entry. Only the hand-over to an ERP destination keeps it.
-	Total Number `json:"-"`
+	Total model.Number `json:"-"`
 }
 
 // ErrReport indicates that a report is invalid or conflicts with the document's state. If an error wraps ErrReport,

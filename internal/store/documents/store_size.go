@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
@@ -90,8 +91,8 @@ func (refs Refs) measure(ctx context.Context, q Querier, rows bool) (map[uuid.UU
 }
 
 var (
-	lineSize    = int64(reflect.TypeFor[Line]().Size())
-	packageSize = int64(reflect.TypeFor[Package]().Size())
+	lineSize    = int64(reflect.TypeFor[model.Line]().Size())
+	packageSize = int64(reflect.TypeFor[model.Package]().Size())
 )
 
 // measureSQL returns the query for the size of a selected document. $3 says whether to measure its rows, $4 is lineSize and $5 is

@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 )
@@ -74,7 +75,7 @@ func row(t *testing.T, file string) Row {
 	d := all[0].Doc
 	d.ID = newID(t)
 	return Row{Document: d, State: StateLive, MessageID: "unb:a:14:b:14:" + ic.ControlReference, MessageSHA256: ic.Messages[0].SHA256,
-		MessageReference: ic.MessageReference(0), Stamp: Stamp(ic, 0), Revision: 1}
+		MessageReference: ic.MessageReference(0), Stamp: model.Stamp(ic, 0), Revision: 1}
 }
 
 func TestRoundTrip(t *testing.T) {
@@ -114,7 +115,7 @@ func TestRoundTrip(t *testing.T) {
 		if diff := cmp.Diff(want, string(got.Segments)); diff != "" {
 			t.Error(diff)
 		}
-		if got.Class != ClassGeneric || got.TypeCode != "RECADV 220" || got.Number != "PO-7+1" || got.IssueDate != "2026-11-27" {
+		if got.Class != model.ClassGeneric || got.TypeCode != "RECADV 220" || got.Number != "PO-7+1" || got.IssueDate != "2026-11-27" {
 			t.Errorf("got %+v", got.Document)
 		}
 	})
@@ -188,8 +189,8 @@ func TestQueue(t *testing.T) {
 	})
 	t.Run("a long document is sent in bounded parts and is complete", func(t *testing.T) {
 		d := row(t, "invoic-credit-d01b.edi").Document
-		long := Line{Detail: &LineDetail{Texts: []Text{{Text: strings.Repeat(">", detailBytesAtOnce/2)}}}}
-		d.Lines, d.Packages = slices.Repeat([]Line{long}, 5), make([]Package, linesAtOnce+1)
+		long := model.Line{Detail: &model.LineDetail{Texts: []model.Text{{Text: strings.Repeat(">", detailBytesAtOnce/2)}}}}
+		d.Lines, d.Packages = slices.Repeat([]model.Line{long}, 5), make([]model.Package, linesAtOnce+1)
 		d.LineCount, d.PackageCount = len(d.Lines), len(d.Packages)
 		var b pgx.Batch
 		var parts []int // statements
@@ -208,11 +209,11 @@ func TestQueue(t *testing.T) {
 			t.Errorf("%d lines and %d packages in parts of %v statements, %v", lines, packages, parts, err)
 		}
 	})
-	for name, spoil := range map[string]func(*Document){
-		"NUL in a column":      func(d *Document) { d.Supplier.Name = "a\x00b" },
-		"NUL in detail":        func(d *Document) { d.Detail.Texts = []Text{{Text: "\\\x00"}} },
-		"broken UTF-8":         func(d *Document) { d.Lines[0].Description = "a\xfcb" },
-		"a row without its id": func(d *Document) { d.ID = uuid.Nil },
+	for name, spoil := range map[string]func(*model.Document){
+		"NUL in a column":      func(d *model.Document) { d.Supplier.Name = "a\x00b" },
+		"NUL in detail":        func(d *model.Document) { d.Detail.Texts = []model.Text{{Text: "\\\x00"}} },
+		"broken UTF-8":         func(d *model.Document) { d.Lines[0].Description = "a\xfcb" },
+		"a row without its id": func(d *model.Document) { d.ID = uuid.Nil },
 	} {
 		t.Run(name+" is an error before SQL, and nothing is queued", func(t *testing.T) {
 			r := row(t, "invoic-d96a.edi")
@@ -225,7 +226,7 @@ func TestQueue(t *testing.T) {
 	}
 	t.Run("what looks like an escaped NUL is text", func(t *testing.T) {
 		r := row(t, "invoic-d96a.edi")
-		r.Document.Detail.Texts = []Text{{Text: `\u0000`}}
+		r.Document.Detail.Texts = []model.Text{{Text: `\u0000`}}
 		write(t, pool, "acme", r)
 		got, err := Store{Pool: pool}.Get(ctx, "acme", r.Document.ID)
 		if err != nil || got.Detail.Texts[0].Text != `\u0000` {
@@ -371,11 +372,11 @@ func TestList(t *testing.T) {
 		{"all of a partner, newest first", Filter{Partner: "acme"}, append(append([]string{}, ids...), "next ")},
 		{"a page and where it goes on", Filter{Partner: "acme", Limit: 3}, append(append([]string{}, ids[:3]...), "next "+ids[2])},
 		{"the page after", Filter{Partner: "acme", After: ids[2], Limit: 4}, append(append([]string{}, ids[3:]...), "next ")},
-		{"by class", Filter{Partner: "acme", Class: ClassDespatch}, []string{ids[1], ids[3], ids[5], "next "}},
+		{"by class", Filter{Partner: "acme", Class: model.ClassDespatch}, []string{ids[1], ids[3], ids[5], "next "}},
 		{"by number", Filter{Partner: "acme", Number: "LS-77120"}, []string{ids[1], ids[3], ids[5], "next "}},
 		{"by interchange", Filter{Partner: "acme", MessageID: "unb:a:14:b:14:9901"}, []string{ids[1], ids[3], ids[5], "next "}},
 		{"by SSCC", Filter{Partner: "acme", SSCC: "395200030000000040"}, []string{ids[1], ids[3], ids[5], "next "}},
-		{"only what counts", Filter{Partner: "acme", Class: ClassInvoice, Live: true}, []string{ids[2], ids[4], ids[6], "next "}},
+		{"only what counts", Filter{Partner: "acme", Class: model.ClassInvoice, Live: true}, []string{ids[2], ids[4], ids[6], "next "}},
 		{"nothing of a stranger", Filter{Partner: "nobody"}, []string{"next "}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

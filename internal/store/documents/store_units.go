@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/mapping"
 )
 
@@ -44,7 +45,7 @@ cross join lateral (
     order by document_id desc
     limit $5) p
   join document d on d.partner_id = $1 and d.document_id = p.document_id
-  where d.number <> k.number collate "C" and d.class = '`+ClassDespatch+`'
+  where d.number <> k.number collate "C" and d.class = '`+model.ClassDespatch+`'
     and d.state = 'live' and d.superseded_by is null and d.cancelled_by is null and d.test = $2 and d.function_code not in ('1', '17')
     and d.received_at > now() - interval '1 year'
   order by d.document_id desc
@@ -60,7 +61,7 @@ cross join lateral (
 
 // Elsewhere returns the CodeElsewhere finding for u, which also occurs in the despatch advice with the given number
 // and date.
-func Elsewhere(u Unit, number, day string) *edi.Error {
-	return &edi.Error{Code: CodeElsewhere, Severity: edi.SeverityNote, Location: u.At,
+func Elsewhere(u model.Unit, number, day string) *edi.Error {
+	return &edi.Error{Code: model.CodeElsewhere, Severity: edi.SeverityNote, Location: u.At,
 		Text: fmt.Sprintf("SSCC %s also occurs in despatch advice %s, dated %s", u.SSCC, mapping.Shorten(number), day)}
 }

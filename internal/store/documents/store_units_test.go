@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // TestCarriedIsBounded: a number that a sender fills in for want of an SSCC stands in every
@@ -74,7 +76,7 @@ func TestComparable(t *testing.T) {
 		"000000000000000000": false,
 		"":                   false,
 	} {
-		if got := (Unit{SSCC: sscc}).Comparable(); got != want {
+		if got := (model.Unit{SSCC: sscc}).Comparable(); got != want {
 			t.Errorf("%q: %v", sscc, got)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
 )
 
@@ -20,7 +21,7 @@ func TestUBLDespatchIsFoundByEveryBatchAndSSCC(t *testing.T) {
 	ic, err := xmldoc.Split(payload, 0, nil)
 	if err == nil {
 		err = xmldoc.Scan(payload, ic, func(i int, b *edi.Body) error {
-			r.Document, _ = Map(ic, i, b, nil)
+			r.Document, _ = readers.Map(ic, i, b, nil)
 			return nil
 		})
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
@@ -96,16 +97,16 @@ func (r *Rig) ExportedColumn(query, name string) string {
 }
 
 // Stock stores n posted invoices and returns their IDs.
-func (r *Rig) Stock(partner string, n int, change func(i int, d *documents.Document)) (ids []string) {
+func (r *Rig) Stock(partner string, n int, change func(i int, d *model.Document)) (ids []string) {
 	r.T.Helper()
-	var euro documents.Number
+	var euro model.Number
 	if err := euro.UnmarshalJSON([]byte("1.00")); err != nil {
 		r.T.Fatal(err)
 	}
 	rows := make([]documents.Row, n)
 	for i := range rows {
-		d := &documents.Document{ID: uuid.Must(uuid.NewV7()), Class: documents.ClassInvoice, TypeCode: "380", Number: fmt.Sprintf("S-%d", i), IssueDate: "2026-11-27",
-			MessageType: "INVOIC D.96A", Currency: "EUR", Lines: []documents.Line{{No: "1", Description: "Coffee", NetAmount: euro}}, LineCount: 1}
+		d := &model.Document{ID: uuid.Must(uuid.NewV7()), Class: model.ClassInvoice, TypeCode: "380", Number: fmt.Sprintf("S-%d", i), IssueDate: "2026-11-27",
+			MessageType: "INVOIC D.96A", Currency: "EUR", Lines: []model.Line{{No: "1", Description: "Coffee", NetAmount: euro}}, LineCount: 1}
 		if change != nil {
 			change(i, d)
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
@@ -77,7 +77,7 @@ func newRig(t *testing.T) *rig {
 	later.Start()
 	t.Cleanup(later.Stop)
 	g := &gateway.Gateway{
-		Pool: pool, Spool: &gateway.Spool{}, Formats: formats.All(nil), Handlers: documents.Handlers(), Log: log,
+		Pool: pool, Spool: &gateway.Spool{}, Formats: formats.All(nil), Handlers: readers.Handlers(), Log: log,
 		Partner: directory.Partner, Senders: directory.BySender, Organisations: directory, MaySpeakFor: directory.MaySpeakFor, IsOurs: directory.IsOurs,
 		ConfigRevision: func() int32 { return 1 }, Numbers: &journal.Numbers{Pool: pool}, Later: later,
 		Now: clock.Now, NewID: clock.NewID, Wait: time.Minute, Patience: 2 * time.Minute,

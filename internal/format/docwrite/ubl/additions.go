@@ -4,7 +4,7 @@ import (
 	"encoding/base64"
 	"io"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Additions are values that the recipient of an invoice adds to its file.
@@ -28,7 +28,7 @@ type Attachment struct {
 }
 
 // WriteWith is like Write, with additions.
-func WriteWith(w io.Writer, d *documents.Document, a Additions) ([]Remark, error) {
+func WriteWith(w io.Writer, d *model.Document, a Additions) ([]Remark, error) {
 	o := newOut(w, d)
 	o.added = a
 	return o.write()

@@ -4,7 +4,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/amounts"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // audit receives every value that the writer emits, and checks BR-CO-10 to BR-CO-17 on those alone. No derivation can
@@ -20,7 +20,7 @@ type audit struct {
 }
 
 type subtotal struct {
-	basis, amount, rate documents.Number
+	basis, amount, rate model.Number
 	category            string
 }
 
@@ -45,7 +45,7 @@ func (a *audit) text(path []string, name, text string) {
 }
 
 // number is like text, for a number.
-func (a *audit) number(path []string, name string, n documents.Number) {
+func (a *audit) number(path []string, name string, n model.Number) {
 	if len(path) > 1 && path[0] == "TaxTotal" {
 		switch s := &a.subtotals[len(a.subtotals)-1]; name {
 		case "TaxableAmount":
@@ -81,7 +81,7 @@ func cents(d decimal.Decimal) decimal.Decimal {
 	if d.Exponent() >= -2 {
 		return d
 	}
-	return amounts.Cents(documents.NumberOf(d)).Decimal()
+	return amounts.Cents(model.NumberOf(d)).Decimal()
 }
 
 // verify remarks on each rule that the written amounts violate. An absent total counts as zero.
@@ -93,7 +93,7 @@ func (o *out) verify(a *audit) {
 	t := a.totals
 	expect := func(term, name string, stated decimal.Decimal, formula string, calculated decimal.Decimal) {
 		if !stated.Equal(calculated) {
-			o.tell(Inconsistent, term, "%s is %s, but %s is %s", name, documents.NumberOf(stated), formula, documents.NumberOf(calculated))
+			o.tell(Inconsistent, term, "%s is %s, but %s is %s", name, model.NumberOf(stated), formula, model.NumberOf(calculated))
 		}
 	}
 	expect("BT-106", "the line total", t["LineExtensionAmount"], "the rounded sum of the lines", cents(a.lines))

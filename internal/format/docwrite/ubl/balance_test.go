@@ -11,7 +11,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/testkit"
 )
 
@@ -61,26 +61,26 @@ func TestEveryExportAddsUpOrSaysSo(t *testing.T) {
 
 func TestTotalsAreBalanced(t *testing.T) {
 	t.Parallel()
-	n := func(s string) documents.Number { return documents.NumberOf(decimal.RequireFromString(s)) }
+	n := func(s string) model.Number { return model.NumberOf(decimal.RequireFromString(s)) }
 	for _, c := range []struct {
 		name   string
-		totals documents.Totals // of an invoice with one line of 100.00
+		totals model.Totals // of an invoice with one line of 100.00
 		want   string
 		broken []string
 	}{
-		{"a subtotal with another meaning", documents.Totals{Allowances: n("5.00"), TaxExclusive: n("19.00"), Tax: n("19.00"),
+		{"a subtotal with another meaning", model.Totals{Allowances: n("5.00"), TaxExclusive: n("19.00"), Tax: n("19.00"),
 			Payable: n("119.00")}, `TaxExclusiveAmount currencyID="EUR">100.00<`, nil},
-		{"a charge that is only a total", documents.Totals{Charges: n("7.00"), Payable: n("107.00")},
+		{"a charge that is only a total", model.Totals{Charges: n("7.00"), Payable: n("107.00")},
 			`<cbc:Amount currencyID="EUR">7.00<`, nil},
-		{"a tax that is only implied", documents.Totals{TaxExclusive: n("100.00"), TaxInclusive: n("119.00")},
+		{"a tax that is only implied", model.Totals{TaxExclusive: n("100.00"), TaxInclusive: n("119.00")},
 			`TaxAmount currencyID="EUR">19.00<`, nil},
-		{"a cent of rounding", documents.Totals{Payable: n("100.01")}, `PayableRoundingAmount currencyID="EUR">0.01<`, nil},
-		{"a wrong amount due", documents.Totals{Payable: n("96.00")}, `PayableAmount currencyID="EUR">96.00<`, []string{"BT-115"}},
-		{"a missing line", documents.Totals{Lines: n("150.00"), Payable: n("150.00")},
+		{"a cent of rounding", model.Totals{Payable: n("100.01")}, `PayableRoundingAmount currencyID="EUR">0.01<`, nil},
+		{"a wrong amount due", model.Totals{Payable: n("96.00")}, `PayableAmount currencyID="EUR">96.00<`, []string{"BT-115"}},
+		{"a missing line", model.Totals{Lines: n("150.00"), Payable: n("150.00")},
 			`LineExtensionAmount currencyID="EUR">150.00<`, []string{"BT-106"}},
 	} {
-		file, remarks := written(t, &documents.Document{Class: documents.ClassInvoice, TypeCode: "380", Number: "1",
-			IssueDate: "2026-12-01", Currency: "EUR", Totals: c.totals, Lines: []documents.Line{{NetAmount: n("100.00")}}})
+		file, remarks := written(t, &model.Document{Class: model.ClassInvoice, TypeCode: "380", Number: "1",
+			IssueDate: "2026-12-01", Currency: "EUR", Totals: c.totals, Lines: []model.Line{{NetAmount: n("100.00")}}})
 		if !strings.Contains(file, c.want) || !slices.Equal(violatedTerms(t, file), c.broken) ||
 			!slices.Equal(inconsistentTerms(remarks), c.broken) {
 			t.Errorf("%s: got %v and\n%s", c.name, remarks, file)

@@ -3,7 +3,7 @@ package ubl
 import (
 	"strings"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // head writes what stands before the references. Invoice and CreditNote differ in
@@ -55,7 +55,7 @@ func (o *out) process() string {
 
 // isEN16931 reports whether a text names EN 16931 as its specification (BT-24), in
 // CEN/TS 16931-3-4 beside the code of the process (BT-23).
-func isEN16931(t *documents.Text) bool {
+func isEN16931(t *model.Text) bool {
 	return t.Subject == "DOC" && strings.HasPrefix(t.Text, "urn:cen.eu:en16931")
 }
 
@@ -67,7 +67,7 @@ const (
 )
 
 // texts gives those of a role.
-func (o *out) texts(role string) (list []*documents.Text) {
+func (o *out) texts(role string) (list []*model.Text) {
 	for i := range o.d.Detail.Texts {
 		if t := &o.d.Detail.Texts[i]; t.Role == role {
 			list = append(list, t)
@@ -93,7 +93,7 @@ func (o *out) day(term, role string) string {
 }
 
 // period writes BG-14 or BG-26; the invoice's has BT-8 too.
-func (o *out) period(dates []documents.Date, taxPoint string) {
+func (o *out) period(dates []model.Date, taxPoint string) {
 	start, end := "", ""
 	for i := range dates {
 		switch date := &dates[i]; date.Role {
@@ -161,7 +161,7 @@ func (o *out) exempt() bool {
 }
 
 // buyerReference gives BT-10.
-func (o *out) buyerReference(buyer *documents.Party) string {
+func (o *out) buyerReference(buyer *model.Party) string {
 	if v := referenceOf(buyer, "customer_reference"); v != "" {
 		return v
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // What of dates and references is written, by their roles.
@@ -30,17 +29,17 @@ func (o *out) leftOutOfDocument() {
 			o.tell(LeftOut, "", "a date of type %s", kind(d.Role, d.Qualifier))
 		}
 	}
-	despatch := slices.ContainsFunc(detail.References, func(r documents.Reference) bool { return r.Role == "despatch_advice" })
+	despatch := slices.ContainsFunc(detail.References, func(r model.Reference) bool { return r.Role == "despatch_advice" })
 	for i := range detail.References {
 		r := &detail.References[i]
 		if !slices.Contains(writtenReferences, r.Role) && (r.Role != "delivery_note" || despatch) {
 			o.tell(LeftOut, "", "a reference of type %s", kind(r.Role, r.Qualifier))
 		}
 	}
-	if slices.ContainsFunc(detail.Amounts, func(a documents.Amount) bool { return !slices.Contains(writtenAmounts, a.Role) }) {
+	if slices.ContainsFunc(detail.Amounts, func(a model.Amount) bool { return !slices.Contains(writtenAmounts, a.Role) }) {
 		o.tell(LeftOut, "", "document-level amounts other than the totals")
 	}
-	if slices.ContainsFunc(o.invoice.AllowanceCharges, func(a documents.AllowanceCharge) bool { return a.Rate.Valid() }) {
+	if slices.ContainsFunc(o.invoice.AllowanceCharges, func(a model.AllowanceCharge) bool { return a.Rate.Valid() }) {
 		o.tell(LeftOut, "", "the per-unit rate of an allowance or charge")
 	}
 	for i := range o.invoice.Currencies {
@@ -75,14 +74,14 @@ func kind(role, qualifier string) string {
 }
 
 // leftOut remarks what UBL under EN 16931 has no place for.
-func (o *out) leftOut(l *documents.Line, rest *documents.LineDetail, i int) {
+func (o *out) leftOut(l *model.Line, rest *model.LineDetail, i int) {
 	for _, f := range []struct {
 		said bool
 		what string
 	}{
 		{l.Ordered.Valid() || len(rest.Quantities) > 0, "additional quantities, such as ordered or delivered"},
 		{l.Batch != "" || len(rest.Batches) > 0 || l.BestBefore != "" || rest.Expiry != "" || len(rest.Serials) > 0, "batches, best-before and expiry dates, and serial numbers"},
-		{slices.ContainsFunc(rest.Items, func(id documents.Identifier) bool { return !classification(id.Scheme) }), "additional item numbers"},
+		{slices.ContainsFunc(rest.Items, func(id model.Identifier) bool { return !classification(id.Scheme) }), "additional item numbers"},
 		{len(rest.Parties) > 0, "line-level parties"},
 		{len(rest.Locations) > 0, "line-level locations"},
 		{len(rest.Measures) > 0, "line-level measurements"},
@@ -90,7 +89,7 @@ func (o *out) leftOut(l *documents.Line, rest *documents.LineDetail, i int) {
 		{len(rest.Taxes) > 0, "line tax amounts and additional line taxes, because EN 16931 has only one rate per line"},
 		{len(rest.InformationalCharges) > 0, "allowances and charges that do not change the line amount"},
 		{len(rest.Terms) > 0, "line-level payment terms"},
-		{slices.ContainsFunc(rest.Amounts, func(a documents.Amount) bool { return a.Role != "line_net" }), "additional line amounts"},
+		{slices.ContainsFunc(rest.Amounts, func(a model.Amount) bool { return a.Role != "line_net" }), "additional line amounts"},
 	} {
 		if f.said {
 			o.add(LeftOut, "", i, f.what)

@@ -9,7 +9,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/amounts"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // lines writes BG-25.
@@ -31,7 +31,7 @@ func (o *out) line(name string, i int) {
 	x, l := o.x, &o.d.Lines[i]
 	rest := l.Detail
 	if rest == nil {
-		rest = &documents.LineDetail{}
+		rest = &model.LineDetail{}
 	}
 	quantity, sub := "InvoicedQuantity", "SubInvoiceLine"
 	if o.credit {
@@ -86,7 +86,7 @@ func (o *out) lineNo(i int) string {
 }
 
 // note gives BT-127: UBL under EN 16931 has one note for each line (UBL-SR-34).
-func note(rest *documents.LineDetail) string {
+func note(rest *model.LineDetail) string {
 	var texts []string
 	for i := range rest.Texts {
 		if t := rest.Texts[i].Text; t != "" {
@@ -97,7 +97,7 @@ func note(rest *documents.LineDetail) string {
 }
 
 // lineReference gives the number of a line's first reference of a role.
-func lineReference(rest *documents.LineDetail, role string) string {
+func lineReference(rest *model.LineDetail, role string) string {
 	for i := range rest.References {
 		if r := &rest.References[i]; r.Role == role && r.Number != "" {
 			return r.Number
@@ -109,7 +109,7 @@ func lineReference(rest *documents.LineDetail, role string) string {
 // orderLine writes BT-132, and the order itself where it is another than the
 // document's: EN 16931 warns of that (UBL-CR-528), and without it what was ordered
 // where is lost.
-func (o *out) orderLine(l *documents.Line, i int) {
+func (o *out) orderLine(l *model.Line, i int) {
 	order := l.OrderReference
 	if order == o.ordered {
 		order = ""
@@ -126,7 +126,7 @@ func (o *out) orderLine(l *documents.Line, i int) {
 }
 
 // item writes BG-31 and BG-32.
-func (o *out) item(l *documents.Line, rest *documents.LineDetail, i int) {
+func (o *out) item(l *model.Line, rest *model.LineDetail, i int) {
 	x := o.x
 	name, description := itemName(l, rest)
 	if name == "" {
@@ -163,7 +163,7 @@ func (o *out) item(l *documents.Line, rest *documents.LineDetail, i int) {
 }
 
 // itemName gives BT-153 and BT-154: the line's description and what further ones say.
-func itemName(l *documents.Line, rest *documents.LineDetail) (name, description string) {
+func itemName(l *model.Line, rest *model.LineDetail) (name, description string) {
 	var more []string
 	for i := range rest.Descriptions {
 		if t := rest.Descriptions[i].Text; t != "" && !slices.Contains(more, t) {
@@ -194,13 +194,13 @@ func classification(scheme string) bool {
 }
 
 // lineTax writes BG-30.
-func (o *out) lineTax(l *documents.Line, i int) {
+func (o *out) lineTax(l *model.Line, i int) {
 	o.category("ClassifiedTaxCategory", l.TaxCategory, l.TaxRate, "BT-151", i, nil)
 }
 
 // price writes BG-29. A gross price stands as the base of the discount that leads to
 // the net price (BT-147, BT-148).
-func (o *out) price(l *documents.Line, rest *documents.LineDetail, i int) {
+func (o *out) price(l *model.Line, rest *model.LineDetail, i int) {
 	x := o.x
 	o.demand(l.Price.Valid(), "BT-146", i, "the price")
 	if !l.Price.Valid() {
@@ -211,7 +211,7 @@ func (o *out) price(l *documents.Line, rest *documents.LineDetail, i int) {
 	x.group("Price", func() {
 		x.number("PriceAmount", l.Price, "currencyID", currency)
 		if l.PriceBasis.Sign() > 0 || l.PriceUnit != "" && l.PricedQuantity() != l.Quantity {
-			x.number("BaseQuantity", documents.NumberOf(orOne(l.PriceBasis)), "unitCode", o.unitCode(l.PriceUnit, "BT-150", i))
+			x.number("BaseQuantity", model.NumberOf(orOne(l.PriceBasis)), "unitCode", o.unitCode(l.PriceUnit, "BT-150", i))
 		}
 		if less.Valid() {
 			x.group("AllowanceCharge", func() {
@@ -224,10 +224,10 @@ func (o *out) price(l *documents.Line, rest *documents.LineDetail, i int) {
 }
 
 // grossPrice gives BT-147 and BT-148.
-func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (less, gross documents.Number) {
+func (o *out) grossPrice(l *model.Line, rest *model.LineDetail, i int) (less, gross model.Number) {
 	for j := range rest.AllowanceCharges {
 		if d := amounts.PriceDiscount(&rest.AllowanceCharges[j]); d.Valid() {
-			less = documents.NumberOf(less.Decimal().Add(d.Decimal()))
+			less = model.NumberOf(less.Decimal().Add(d.Decimal()))
 		}
 	}
 	for j := range rest.Prices {
@@ -243,10 +243,10 @@ func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (
 		break
 	}
 	if gross.Valid() && !less.Valid() {
-		less = documents.NumberOf(gross.Decimal().Sub(l.Price.Decimal()))
+		less = model.NumberOf(gross.Decimal().Sub(l.Price.Decimal()))
 		if less.Sign() < 0 {
 			o.add(LeftOut, "BT-148", i, "the gross price, because it is below the net price")
-			return documents.Number{}, documents.Number{}
+			return model.Number{}, model.Number{}
 		}
 		o.add(Derived, "BT-147", i, "the price discount, calculated from the gross and net prices")
 	}
@@ -254,7 +254,7 @@ func (o *out) grossPrice(l *documents.Line, rest *documents.LineDetail, i int) (
 }
 
 // orOne gives a price basis, which is 1 where none is said.
-func orOne(basis documents.Number) decimal.Decimal {
+func orOne(basis model.Number) decimal.Decimal {
 	if basis.Sign() > 0 {
 		return basis.Decimal()
 	}

@@ -6,16 +6,16 @@ import (
 	"strconv"
 
 	"github.com/edigw/edigw/internal/doc/amounts"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // amount writes an amount in the document's currency.
-func (o *out) amount(name string, n documents.Number) {
+func (o *out) amount(name string, n model.Number) {
 	o.x.number(name, n, "currencyID", o.d.Currency)
 }
 
 // allowance writes BG-20 and BG-21 of the document (line < 0), BG-27 and BG-28 of a line.
-func (o *out) allowance(a *documents.AllowanceCharge, line int) {
+func (o *out) allowance(a *model.AllowanceCharge, line int) {
 	x := o.x
 	amount, _ := amounts.AmountOf(a)
 	if !amount.Valid() {
@@ -112,7 +112,7 @@ func (o *out) taxes() {
 
 // category writes a tax category. A rate above zero without a category is S, and where
 // there is no other tax than one, that is it.
-func (o *out) category(name, category string, rate documents.Number, term string, line int, of *documents.Tax) {
+func (o *out) category(name, category string, rate model.Number, term string, line int, of *model.Tax) {
 	x := o.x
 	if category == "" && !rate.Valid() {
 		if only := amounts.OnlyTax(o.invoice); only != nil {
@@ -148,7 +148,7 @@ var rateTerms = map[string]string{"BT-95": "BT-96", "BT-118": "BT-119", "BT-151"
 
 // schemeOf gives the kind of tax: VAT, which lines do not name, unless the document has
 // another alone.
-func (o *out) schemeOf(t *documents.Tax) string {
+func (o *out) schemeOf(t *model.Tax) string {
 	if t == nil {
 		return amounts.TypeOfTaxes(o.calc.Taxes)
 	}
@@ -167,7 +167,7 @@ func needsReason(category string) bool {
 
 // reason writes BT-120 and BT-121: the tax's own, else what the document says of all,
 // FTX+AGM.
-func (o *out) reason(t *documents.Tax) {
+func (o *out) reason(t *model.Tax) {
 	code, text := t.ExemptionCode, t.Exemption
 	for _, s := range o.texts(whyNoTax) {
 		if code == "" && text == "" {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // mutilated gives the files of documents that lack a part: each of our own with one
@@ -39,14 +39,14 @@ func mutilated(t *testing.T) iter.Seq2[string, []byte] {
 }
 
 // variants gives d with each of its fields changed in turn.
-func variants(t *testing.T, d *documents.Document) iter.Seq2[string, *documents.Document] {
+func variants(t *testing.T, d *model.Document) iter.Seq2[string, *model.Document] {
 	whole, err := json.Marshal(d)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return func(yield func(string, *documents.Document) bool) {
+	return func(yield func(string, *model.Document) bool) {
 		for i := 0; ; i++ {
-			x := &documents.Document{}
+			x := &model.Document{}
 			if err := json.Unmarshal(whole, x); err != nil {
 				t.Fatal(err)
 			}
@@ -75,7 +75,7 @@ func change(v reflect.Value, path string, left *int) string {
 		return path + " " + what
 	}
 	switch {
-	case v.Type() == reflect.TypeFor[documents.Number]():
+	case v.Type() == reflect.TypeFor[model.Number]():
 		if v.IsZero() {
 			return ""
 		}

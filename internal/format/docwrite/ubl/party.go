@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // The roles whose party is the one that EN 16931 means, the first going before the
@@ -17,7 +17,7 @@ var (
 )
 
 // party gives the document's first party of one of the roles, nil if there is none.
-func (o *out) party(roles ...string) *documents.Party {
+func (o *out) party(roles ...string) *model.Party {
 	for _, role := range roles {
 		for i := range o.d.Detail.Parties {
 			if p := &o.d.Detail.Parties[i]; p.Role == role {
@@ -29,25 +29,25 @@ func (o *out) party(roles ...string) *documents.Party {
 }
 
 // seller gives BG-4, buyer BG-7; where no party has the role, what the columns say.
-func (o *out) seller() *documents.Party {
+func (o *out) seller() *model.Party {
 	p := o.party(sellerRoles...)
-	if payee := o.party("payee"); p == nil && payee != nil && o.d.Supplier == (documents.Name{ID: payee.ID.Value, Name: payee.Name}) {
+	if payee := o.party("payee"); p == nil && payee != nil && o.d.Supplier == (model.Name{ID: payee.ID.Value, Name: payee.Name}) {
 		return payee // an 810 may name its supplier only as the remit-to party
 	}
 	return orShort(p, o.d.Supplier)
 }
 
-func (o *out) buyer() *documents.Party { return orShort(o.party(buyerRoles...), o.d.Buyer) }
+func (o *out) buyer() *model.Party { return orShort(o.party(buyerRoles...), o.d.Buyer) }
 
-func orShort(p *documents.Party, short documents.Name) *documents.Party {
-	if p == nil && short != (documents.Name{}) {
-		return &documents.Party{ID: documents.Identifier{Value: short.ID}, Name: short.Name}
+func orShort(p *model.Party, short model.Name) *model.Party {
+	if p == nil && short != (model.Name{}) {
+		return &model.Party{ID: model.Identifier{Value: short.ID}, Name: short.Name}
 	}
 	return p
 }
 
 // payee gives BG-10, nil where it is the seller (BR-17).
-func (o *out) payee() *documents.Party {
+func (o *out) payee() *model.Party {
 	payee, seller := o.party("payee"), o.seller()
 	if payee != nil && seller != nil && payee.Name == seller.Name && payee.ID == seller.ID {
 		return nil
@@ -87,13 +87,13 @@ func (o *out) parties() {
 }
 
 // hasPlace reports whether a party is one that is written.
-func (o *out) hasPlace(p *documents.Party) bool {
+func (o *out) hasPlace(p *model.Party) bool {
 	of := func(roles ...string) bool { return slices.Contains(roles, p.Role) && p == o.party(roles...) }
 	return of(sellerRoles...) || of(buyerRoles...) || of(deliveryRoles...) || of("payee") || of("tax_representative")
 }
 
 // named tells a party by its role, else by the qualifier that was sent.
-func named(p *documents.Party) string {
+func named(p *model.Party) string {
 	switch {
 	case p.Role != "" || p.Qualifier != "":
 		return kind(p.Role, p.Qualifier)
@@ -102,7 +102,7 @@ func named(p *documents.Party) string {
 }
 
 // trader writes the seller or the buyer.
-func (o *out) trader(p *documents.Party, who, nameTerm, countryTerm string, seller bool) {
+func (o *out) trader(p *model.Party, who, nameTerm, countryTerm string, seller bool) {
 	x := o.x
 	if p == nil {
 		o.tell(Missing, nameTerm, "the %s", who)
@@ -113,14 +113,14 @@ func (o *out) trader(p *documents.Party, who, nameTerm, countryTerm string, sell
 		o.tell(Missing, nameTerm, "the name of the %s", who)
 	}
 	contact, email := o.contact(p, who)
-	endpoint := cmp.Or(p.Endpoint, documents.Identifier{Value: email, Scheme: "EM"})
+	endpoint := cmp.Or(p.Endpoint, model.Identifier{Value: email, Scheme: "EM"})
 	if o.peppol {
 		endpoint = peppolEndpoint(p)
 	}
 	x.group("Party", func() {
 		x.leaf("EndpointID", endpoint.Value, "schemeID", endpoint.Scheme)
 		if seller && o.added.VendorNumber != "" {
-			o.identifier(documents.Identifier{Value: o.added.VendorNumber}, "")
+			o.identifier(model.Identifier{Value: o.added.VendorNumber}, "")
 		}
 		if !seller || o.added.VendorNumber == "" || iso6523(p.ID.Scheme) {
 			o.identifier(p.ID, "")
@@ -157,24 +157,24 @@ func (o *out) trader(p *documents.Party, who, nameTerm, countryTerm string, sell
 
 // names gives the name, and the one that the party trades under (BT-28, BT-45): the
 // second of C080 in the binding of EN 16931, while in other guides it goes on there.
-func (o *out) names(p *documents.Party) (name, trading string) {
+func (o *out) names(p *model.Party) (name, trading string) {
 	if o.guide == guideEN16931 && len(p.MoreNames) > 0 {
 		return p.Name, p.MoreNames[0]
 	}
 	return fullName(p), ""
 }
 
-func fullName(p *documents.Party) string {
+func fullName(p *model.Party) string {
 	return strings.TrimSpace(strings.Join(append([]string{p.Name}, p.MoreNames...), " "))
 }
 
 // identifier writes an identifier with its scheme where that is one of ISO 6523
 // (BR-CL-10); "91", assigned by the seller, is none.
-func (o *out) identifier(id documents.Identifier, term string) {
+func (o *out) identifier(id model.Identifier, term string) {
 	o.x.group("PartyIdentification", func() { o.x.leaf("ID", id.Value, "schemeID", o.scheme(id, term)) })
 }
 
-func (o *out) scheme(id documents.Identifier, term string) string {
+func (o *out) scheme(id model.Identifier, term string) string {
 	if iso6523(id.Scheme) {
 		return id.Scheme
 	}
@@ -190,7 +190,7 @@ func iso6523(scheme string) bool {
 
 // address writes BG-5, BG-8, BG-12 or BG-15: three lines of street, of C059, else of
 // C058.
-func (o *out) address(name string, p *documents.Party, countryTerm string) {
+func (o *out) address(name string, p *model.Party, countryTerm string) {
 	x := o.x
 	street := p.Street
 	if len(street) == 0 {
@@ -236,7 +236,7 @@ func startsWithLetters(s string) bool {
 }
 
 // registration writes BT-32, the seller's number with its tax office.
-func (o *out) registration(p *documents.Party) {
+func (o *out) registration(p *model.Party) {
 	id := referenceOf(p, "tax_registration")
 	if id == "" {
 		return
@@ -260,7 +260,7 @@ func (o *out) legalForm() string {
 
 // contact gives BG-6 or BG-9, and the electronic address (BT-34, BT-49): the mail
 // address of a contact IC in the binding of EN 16931.
-func (o *out) contact(p *documents.Party, who string) (contact *documents.Contact, endpoint string) {
+func (o *out) contact(p *model.Party, who string) (contact *model.Contact, endpoint string) {
 	for i := range p.Contacts {
 		switch c := &p.Contacts[i]; {
 		case o.guide == guideEN16931 && c.Function == "IC" && c.Name == "" && c.Email != "":

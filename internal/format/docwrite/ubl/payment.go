@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // payment writes BG-16, how to pay: one cac:PaymentMeans for each account, all with the
@@ -73,7 +73,7 @@ func (o *out) paymentCode() string {
 // told to pay the one to the account of the other may have paid neither. QUIRK: the
 // binding of EN 16931 has the account (BG-17) beneath the seller, whoever is to be paid.
 // In examples of CEN/TS 16931-3-4 it is said twice, once with its bank.
-func (o *out) accounts() (paid []documents.Account, debited *documents.Account) {
+func (o *out) accounts() (paid []model.Account, debited *model.Account) {
 	payee, seller, buyer := o.party("payee"), o.party(sellerRoles...), o.buyer()
 	sellers := o.paidTo(seller)
 	if payee != seller {
@@ -118,7 +118,7 @@ func (o *out) accounts() (paid []documents.Account, debited *documents.Account) 
 }
 
 // paidTo gives the accounts of a party that it can be paid to.
-func (o *out) paidTo(p *documents.Party) (list []documents.Account) {
+func (o *out) paidTo(p *model.Party) (list []model.Account) {
 	if p == nil {
 		return nil
 	}
@@ -129,7 +129,7 @@ func (o *out) paidTo(p *documents.Party) (list []documents.Account) {
 		case strings.TrimSpace(a.Account) == "":
 			o.tell(LeftOut, "BG-17", "a bank for which the document gives no account number")
 		default:
-			list = merged(list, []documents.Account{a})
+			list = merged(list, []model.Account{a})
 		}
 	}
 	return list
@@ -140,7 +140,7 @@ func (o *out) paidTo(p *documents.Party) (list []documents.Account) {
 var othersBanks = []string{"BB", "I1", "OR", "PB"}
 
 // merged adds accounts that are not in the list, and to those that are what it lacks.
-func merged(list, more []documents.Account) []documents.Account {
+func merged(list, more []model.Account) []model.Account {
 next:
 	for _, a := range more {
 		for i := range list {
@@ -159,7 +159,7 @@ next:
 	return list
 }
 
-func (o *out) account(name string, a documents.Account) {
+func (o *out) account(name string, a model.Account) {
 	o.x.group(name, func() {
 		o.x.leaf("ID", a.Account)
 		o.x.leaf("Name", a.Holder)

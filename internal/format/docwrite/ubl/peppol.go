@@ -12,7 +12,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/amounts"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // BT-24 and BT-23 of Peppol BIS Billing 3.0.
@@ -25,7 +24,7 @@ const (
 // that d lacks and the rules of Peppol that it breaks; the output must not be sent if there are any. It checks only
 // the rules for which it can name the field at fault. The caller finds omitted values and the remaining violations by
 // reading the output back, which validates it like a received invoice.
-func WritePeppol(w io.Writer, d *documents.Document) ([]draft.Problem, error) {
+func WritePeppol(w io.Writer, d *model.Document) ([]draft.Problem, error) {
 	o := newOut(w, d)
 	o.peppol, o.guide = true, guideEN16931
 	remarks, err := o.write()
@@ -51,7 +50,7 @@ func WritePeppol(w io.Writer, d *documents.Document) ([]draft.Problem, error) {
 }
 
 // peppolEndpoint returns the electronic address of a party, which defaults to its GLN.
-func peppolEndpoint(p *documents.Party) documents.Identifier {
+func peppolEndpoint(p *model.Party) model.Identifier {
 	if p.Endpoint.Value == "" && p.ID.Scheme == schemeGLN {
 		return p.ID
 	}
@@ -134,7 +133,7 @@ func (p *peppolCheck) checkHead() {
 }
 
 func (p *peppolCheck) checkParties() {
-	for _, party := range []*documents.Party{p.party(sellerRoles...), p.party(buyerRoles...)} {
+	for _, party := range []*model.Party{p.party(sellerRoles...), p.party(buyerRoles...)} {
 		if party == nil {
 			continue
 		}
@@ -145,7 +144,7 @@ func (p *peppolCheck) checkParties() {
 	}
 	for i := range p.d.Detail.Parties {
 		party := &p.d.Detail.Parties[i]
-		for _, id := range []*documents.Identifier{&party.ID, &party.Endpoint} {
+		for _, id := range []*model.Identifier{&party.ID, &party.Endpoint} {
 			if id.Scheme == schemeGLN && !IsGLN(id.Value) {
 				p.report(&id.Value, draft.Invalid, "%q is not a GLN (PEPPOL-COMMON-R040); correct it, or change the scheme", id.Value)
 			}
@@ -170,7 +169,7 @@ func withinSlack(a, b decimal.Decimal) bool {
 	return a.Sub(b).Abs().LessThanOrEqual(decimal.New(2, -2))
 }
 
-func (p *peppolCheck) checkAdjustments(list []documents.AllowanceCharge) {
+func (p *peppolCheck) checkAdjustments(list []model.AllowanceCharge) {
 	for i := range list {
 		switch a := &list[i]; {
 		case a.Percent.Valid() && !a.Basis.Valid():

@@ -13,8 +13,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/xmldoc"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/x12"
 )
 
@@ -23,7 +24,7 @@ import (
 var update = flag.Bool("update", false, "write the expected files anew")
 
 // mapped maps the only message of EDIFACT or X12 text.
-func mapped(t testing.TB, text []byte) *documents.Document {
+func mapped(t testing.TB, text []byte) *model.Document {
 	t.Helper()
 	p := edi.Bytes(text)
 	split, scan := edifact.Reader{}.Split, edifact.Reader{}.Scan
@@ -34,14 +35,14 @@ func mapped(t testing.TB, text []byte) *documents.Document {
 	if err != nil {
 		t.Fatalf("split: %v", err)
 	}
-	var d *documents.Document
+	var d *model.Document
 	err = scan(p, ic, func(i int, b *edi.Body) error {
 		for _, e := range ic.MessageErrors[i] {
 			if e.Severity >= edi.SeverityError {
 				return e
 			}
 		}
-		for _, h := range documents.Handlers() {
+		for _, h := range readers.Handlers() {
 			if h.Type != ic.Messages[i].Type.Type {
 				continue
 			}
@@ -59,7 +60,7 @@ func mapped(t testing.TB, text []byte) *documents.Document {
 }
 
 // all returns the documents of the messages in text that can be mapped.
-func all(text []byte) (list []*documents.Document) {
+func all(text []byte) (list []*model.Document) {
 	p := edi.Bytes(text)
 	split, scan := edifact.Reader{}.Split, edifact.Reader{}.Scan
 	if x12.Leads(text) {
@@ -75,7 +76,7 @@ func all(text []byte) (list []*documents.Document) {
 		return nil
 	}
 	_ = scan(p, ic, func(i int, b *edi.Body) error { // what the syntax layer refuses is not the subject
-		for _, h := range documents.Handlers() {
+		for _, h := range readers.Handlers() {
 			if h.Type == ic.Messages[i].Type.Type {
 				if d, _ := h.Map(ic, i, b, nil); d != nil {
 					list = append(list, d)
@@ -88,7 +89,7 @@ func all(text []byte) (list []*documents.Document) {
 }
 
 // message maps a message of our own.
-func message(t testing.TB, name string) *documents.Document {
+func message(t testing.TB, name string) *model.Document {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join("testdata", name))
 	if err != nil {
@@ -98,7 +99,7 @@ func message(t testing.TB, name string) *documents.Document {
 }
 
 // written writes d as UBL.
-func written(t testing.TB, d *documents.Document) (string, []Remark) {
+func written(t testing.TB, d *model.Document) (string, []Remark) {
 	t.Helper()
 	var b bytes.Buffer
 	list, err := Write(&b, d)

@@ -1,6 +1,6 @@
 package ubl
 
-import "github.com/edigw/edigw/internal/store/documents"
+import "github.com/edigw/edigw/internal/doc/model"
 
 // references writes what the document refers to (BT-11 to BT-18, BG-3, BG-24).
 func (o *out) references() {
@@ -148,7 +148,7 @@ func (o *out) supporting() {
 }
 
 // referenceOf gives a party's reference of one of the roles.
-func referenceOf(p *documents.Party, roles ...string) string {
+func referenceOf(p *model.Party, roles ...string) string {
 	if p == nil {
 		return ""
 	}
@@ -163,7 +163,7 @@ func referenceOf(p *documents.Party, roles ...string) string {
 }
 
 // firstDay gives the first of dates that is a day.
-func firstDay(dates []documents.Date) string {
+func firstDay(dates []model.Date) string {
 	for i := range dates {
 		if day := dates[i].Day(); day != "" {
 			return day

@@ -3,7 +3,7 @@ package ubl
 import (
 	"io"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Resolve returns a copy of d that states the amounts which Write would derive, and the remarks on deriving them. In
@@ -13,7 +13,7 @@ import (
 //
 // The copy has its own parties, lines, line details, Invoice and lists of allowances, charges and taxes, and shares
 // other lists with d. The error is an *Unfit.
-func Resolve(d *documents.Document) (*documents.Document, []Remark, error) {
+func Resolve(d *model.Document) (*model.Document, []Remark, error) {
 	o := newOut(io.Discard, d)
 	if err := o.fit(); err != nil {
 		return nil, nil, err
@@ -32,9 +32,9 @@ func Resolve(d *documents.Document) (*documents.Document, []Remark, error) {
 }
 
 // resolvedParties returns the parties that are written, one for each role.
-func (o *out) resolvedParties() (list []documents.Party) {
+func (o *out) resolvedParties() (list []model.Party) {
 	paid, _ := o.accounts()
-	add := func(p *documents.Party, role string, accounts []documents.Account) {
+	add := func(p *model.Party, role string, accounts []model.Account) {
 		if p != nil {
 			list = append(list, *p)
 			list[len(list)-1].Role, list[len(list)-1].Accounts = role, accounts
@@ -42,10 +42,10 @@ func (o *out) resolvedParties() (list []documents.Party) {
 	}
 	seller, buyer, payee := o.seller(), o.buyer(), o.payee()
 	if seller == nil {
-		seller = &documents.Party{}
+		seller = &model.Party{}
 	}
 	if buyer == nil {
-		buyer = &documents.Party{}
+		buyer = &model.Party{}
 	}
 	if payee == nil {
 		add(seller, "supplier", paid)

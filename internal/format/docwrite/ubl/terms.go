@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // UNTDID 4279, what a term of payment is. Those that are plain add nothing to the
@@ -28,7 +28,7 @@ var toPay = []string{"9", "86"}
 // says. What is due when, the terms say.
 func (o *out) dueDate() string {
 	var days []string
-	add := func(list []documents.Date) {
+	add := func(list []model.Date) {
 		for i := range list {
 			if d := &list[i]; (d.Role == "due" || d.Role == "deferred") && d.Day() != "" && !slices.Contains(days, d.Day()) {
 				days = append(days, d.Day())
@@ -41,7 +41,7 @@ func (o *out) dueDate() string {
 	for i := range o.invoice.Terms {
 		t := &o.invoice.Terms[i]
 		if t.Type == penaltyTerm || t.Type == discountTerm {
-			lesser = lesser || slices.ContainsFunc(t.Dates, func(d documents.Date) bool { return d.Role == "due" && d.Day() == o.d.DueDate })
+			lesser = lesser || slices.ContainsFunc(t.Dates, func(d model.Date) bool { return d.Role == "due" && d.Day() == o.d.DueDate })
 			continue
 		}
 		add(t.Dates)
@@ -63,7 +63,7 @@ func (o *out) dueDate() string {
 }
 
 // isPart reports whether a term is of less than what is due.
-func (o *out) isPart(t *documents.PaymentTerm) bool {
+func (o *out) isPart(t *model.PaymentTerm) bool {
 	if t.Percent.Sign() > 0 && ofInvoice(t) && !t.Percent.Decimal().Equal(hundred) {
 		return true
 	}
@@ -78,7 +78,7 @@ func (o *out) isPart(t *documents.PaymentTerm) bool {
 
 // ofInvoice reports whether the percentage of a term is how much of the invoice it is
 // of: 7 of UNTDID 5245, or ITD11.
-func ofInvoice(t *documents.PaymentTerm) bool { return t.Of == "" || t.Of == "7" }
+func ofInvoice(t *model.PaymentTerm) bool { return t.Of == "" || t.Of == "7" }
 
 // terms gives BT-20, a text: what the sender says in words, and in words what it says
 // in figures. due is the date that stands as BT-9.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // told gives what is told of a term of EN 16931 and not of lines.
@@ -108,7 +108,7 @@ func TestTermsX12(t *testing.T) {
 	}
 }
 
-func of810(t *testing.T, itd string) *documents.Document { return mapped(t, []byte(itd810(itd))) }
+func of810(t *testing.T, itd string) *model.Document { return mapped(t, []byte(itd810(itd))) }
 
 func TestRateOfExchange(t *testing.T) {
 	_, list := written(t, of(t, strings.Replace(invoice("", line), "CUX+2:EUR:4'", "CUX+2:USD:4+3:EUR:11+0.9137'", 1)))
@@ -212,7 +212,7 @@ func TestNothingOfPaymentIsLost(t *testing.T) {
 }
 
 // paid is all that a reader gets of a document.
-func paid(t *testing.T, d *documents.Document) string {
+func paid(t *testing.T, d *model.Document) string {
 	t.Helper()
 	var b bytes.Buffer
 	list, err := Write(&b, d)

@@ -16,7 +16,7 @@ import (
 	"io"
 
 	"github.com/edigw/edigw/internal/doc/amounts"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // ContentType is the media type of the output of Write.
@@ -31,14 +31,14 @@ const customization = "urn:cen.eu:en16931:2017"
 //
 // If d cannot be written as UBL, the error is an *Unfit and nothing was written. Any other error comes from w, and the
 // output is incomplete.
-func Write(w io.Writer, d *documents.Document) ([]Remark, error) {
+func Write(w io.Writer, d *model.Document) ([]Remark, error) {
 	return newOut(w, d).write()
 }
 
-func newOut(w io.Writer, d *documents.Document) *out {
+func newOut(w io.Writer, d *model.Document) *out {
 	o := &out{x: newWriter(w), d: d, invoice: d.Detail.Invoice, credit: d.IsCredit(), guide: guideOf(d)}
 	if o.invoice == nil {
-		o.invoice = &documents.Invoice{}
+		o.invoice = &model.Invoice{}
 	}
 	return o
 }
@@ -76,8 +76,8 @@ func (o *out) write() ([]Remark, error) {
 type out struct {
 	remarks
 	x       *writer
-	d       *documents.Document
-	invoice *documents.Invoice
+	d       *model.Document
+	invoice *model.Invoice
 	credit  bool // a CreditNote, not an Invoice
 	peppol  bool // declare Peppol BIS Billing 3.0
 	added   Additions
@@ -96,7 +96,7 @@ const (
 
 // guideOf determines the guide from BT-24, which the binding puts into FTX+DOC. XML documents are stored as in that
 // binding, whichever profile they declare.
-func guideOf(d *documents.Document) guide {
+func guideOf(d *model.Document) guide {
 	if fromXML(d) {
 		return guideEN16931
 	}
@@ -109,8 +109,8 @@ func guideOf(d *documents.Document) guide {
 }
 
 // fromXML reports whether d was received in an XML format.
-func fromXML(d *documents.Document) bool {
-	return documents.FormatOf(d.MessageType).IsXML()
+func fromXML(d *model.Document) bool {
+	return model.FormatOf(d.MessageType).IsXML()
 }
 
 // tell remarks something of the document as a whole.
@@ -125,9 +125,9 @@ func (o *out) tell(kind, term, format string, args ...any) {
 func (o *out) fit() error {
 	d := o.d
 	switch {
-	case d.Class != documents.ClassInvoice:
+	case d.Class != model.ClassInvoice:
 		return &Unfit{"it is not an invoice or credit note"}
-	case d.Revision() == documents.RevisionCancel:
+	case d.Revision() == model.RevisionCancel:
 		return &Unfit{"it is a cancellation, which UBL cannot express; if written as an invoice, it would request payment again"}
 	case !known(d.TypeCode):
 		return &Unfit{fmt.Sprintf("its type %q is not a known invoice or credit note type", d.TypeCode)}
@@ -148,11 +148,11 @@ func (o *out) fit() error {
 		o.tell(LeftOut, "", "the test indicator, because UBL has no such field (a note marks the document as a test instead)")
 	}
 	switch d.Revision() {
-	case documents.RevisionReplace:
+	case model.RevisionReplace:
 		o.tell(LeftOut, "", "the replacement indicator (function %s)", d.Function)
-	case documents.RevisionCopy:
+	case model.RevisionCopy:
 		o.tell(LeftOut, "", "the copy indicator (function %s)", d.Function)
-	case documents.RevisionPartial:
+	case model.RevisionPartial:
 		o.tell(LeftOut, "", "the partial-document indicator (function %s)", d.Function)
 	}
 	return nil

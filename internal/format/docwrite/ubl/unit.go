@@ -2,21 +2,21 @@ package ubl
 
 import (
 	"github.com/edigw/edigw/internal/doc/codelist"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // unitCode returns the unit of a quantity in line i, and remarks on one that EN 16931 does not allow.
 func (o *out) unitCode(code, term string, i int) string {
-	if code = UnitCode(documents.FormatOf(o.d.MessageType), code); code != "" && !codelist.Units.Has(code) {
+	if code = UnitCode(model.FormatOf(o.d.MessageType), code); code != "" && !codelist.Units.Has(code) {
 		o.add(Missing, term, i, "a unit of UN/ECE Recommendation 20 or 21; the unit is written as it was sent")
 	}
 	return code
 }
 
 // UnitCode returns the code that is written for a unit in a document of the given format.
-func UnitCode(format documents.Format, code string) string {
-	if format == documents.FormatX12 {
+func UnitCode(format model.Format, code string) string {
+	if format == model.FormatX12 {
 		code = draft.PackageUnit(code)
 	}
 	return unit(code)

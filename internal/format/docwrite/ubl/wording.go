@@ -6,7 +6,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 var hundred = decimal.NewFromInt(100)
@@ -16,7 +16,7 @@ var hundred = decimal.NewFromInt(100)
 // what the sender did not. What is not said is told.
 type wording struct {
 	*out
-	term *documents.PaymentTerm
+	term *model.PaymentTerm
 	due  string // BT-9 as it is written
 
 	percent, days, code, kind bool   // they are said, or add nothing
@@ -58,14 +58,14 @@ func (w *wording) discount() string {
 	if percent {
 		what = t.Percent.String() + " % discount"
 	}
-	off := w.find(func(a *documents.Amount) bool { return a.Role == "discount" })
+	off := w.find(func(a *model.Amount) bool { return a.Role == "discount" })
 	switch {
 	case off >= 0 && percent:
 		what += " (" + w.money(off) + ")"
 	case off >= 0:
 		what = w.money(off) + " discount"
 	}
-	base := w.find(func(a *documents.Amount) bool { return a.Role == "discount_basis" })
+	base := w.find(func(a *model.Amount) bool { return a.Role == "discount_basis" })
 	if base >= 0 && what != "" {
 		what += " on " + w.money(base)
 	}
@@ -104,7 +104,7 @@ func (w *wording) penalty() string {
 func (w *wording) net() string {
 	t := w.term
 	part := t.Percent.Valid() && ofInvoice(t)
-	amount := w.find(func(a *documents.Amount) bool { return slices.Contains(toPay, a.Qualifier) })
+	amount := w.find(func(a *model.Amount) bool { return slices.Contains(toPay, a.Qualifier) })
 	day := w.date("due")
 	deadline := w.deadline(day)
 	if day < 0 && (!w.kind || !w.code || t.Day != "") { // such as the end of the month, which moves the day
@@ -134,7 +134,7 @@ func (w *wording) net() string {
 
 // deferred says ITD09 and ITD10.
 func (w *wording) deferred() string {
-	amount := w.find(func(a *documents.Amount) bool { return a.Role == "deferred" })
+	amount := w.find(func(a *model.Amount) bool { return a.Role == "deferred" })
 	day := w.date("deferred")
 	if amount < 0 || day < 0 {
 		return ""
@@ -192,11 +192,11 @@ func (w *wording) count() string {
 
 // date finds the first day of a role, -1 if there is none.
 func (w *wording) date(role string) int {
-	return slices.IndexFunc(w.term.Dates, func(d documents.Date) bool { return d.Role == role && d.Day() != "" })
+	return slices.IndexFunc(w.term.Dates, func(d model.Date) bool { return d.Role == role && d.Day() != "" })
 }
 
-func (w *wording) find(is func(*documents.Amount) bool) int {
-	return slices.IndexFunc(w.term.Amounts, func(a documents.Amount) bool { return a.Amount.Valid() && is(&a) })
+func (w *wording) find(is func(*model.Amount) bool) int {
+	return slices.IndexFunc(w.term.Amounts, func(a model.Amount) bool { return a.Amount.Valid() && is(&a) })
 }
 
 // take marks amounts and a date as said; -1 is none.

@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/internal/doc/amounts"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // invoice makes an INVOIC that says what every invoice does, and between header and
@@ -24,7 +24,7 @@ func invoice(header, lines string) string {
 }
 
 // of maps text whose UNT tells no count that is right.
-func of(t testing.TB, text string) *documents.Document {
+func of(t testing.TB, text string) *model.Document {
 	t.Helper()
 	at := strings.Index(text, "UNT+")
 	if at < 0 {
@@ -200,7 +200,7 @@ func TestTaxPoint(t *testing.T) {
 
 func TestSubLines(t *testing.T) {
 	const sub = "LIN+1.1+++1:1'IMD+F++:::Head'QTY+47:2:PCE'MOA+203:4.00'PRI+AAA:2.00'TAX+7+VAT+++:::19+S'"
-	summary := func(total string) *documents.Document {
+	summary := func(total string) *model.Document {
 		return of(t, strings.Replace(invoice("", line+sub), "UNS+S'", "UNS+S'MOA+79:"+total+"'", 1))
 	}
 	t.Run("what details a line stands in it", func(t *testing.T) {
@@ -259,9 +259,9 @@ func TestWriterBreaks(t *testing.T) {
 
 func TestEndpointsAreWrittenAndAttachmentsRemarked(t *testing.T) {
 	d := of(t, invoice("", line))
-	d.Detail.Parties[0].Endpoint = documents.Identifier{Value: "9520001000010", Scheme: "0088"}
-	d.Detail.Parties[1].Endpoint = documents.Identifier{Value: "DE987654321", Scheme: "9930"}
-	d.Detail.Invoice.Supporting = []documents.Supporting{{ID: "SCAN", Attachment: 1}}
+	d.Detail.Parties[0].Endpoint = model.Identifier{Value: "9520001000010", Scheme: "0088"}
+	d.Detail.Parties[1].Endpoint = model.Identifier{Value: "DE987654321", Scheme: "9930"}
+	d.Detail.Invoice.Supporting = []model.Supporting{{ID: "SCAN", Attachment: 1}}
 	var b bytes.Buffer
 	remarks, err := Write(&b, d)
 	if err != nil {

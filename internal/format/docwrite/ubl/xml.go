@@ -9,7 +9,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // The namespaces of UBL 2.1, §B.2: of a document's own element, of aggregates (cac) and
@@ -93,7 +93,7 @@ func (x *writer) leaf(name, text string, attributes ...string) {
 }
 
 // number writes a number with the digits it has (xsd:decimal), nothing if there is none.
-func (x *writer) number(name string, n documents.Number, attributes ...string) {
+func (x *writer) number(name string, n model.Number, attributes ...string) {
 	if n.Valid() {
 		x.leaf(name, n.String(), attributes...)
 		x.audit.number(x.path, name, n)

@@ -13,9 +13,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -205,7 +205,7 @@ func TestSentDocumentIsReadWithTheRolesOfItsGuide(t *testing.T) {
 	r.useGuides("eancom-d96a", "ORDERS", "kind: Guide\nmessage: ORDERS\nroles: {prices: {ZZ1: net}}\n")
 	m := r.submit("1", jsonExample(t, "order"), outbound.Queued)
 	var price string
-	r.check(r.Read(t.Context(), m, func(_ int, d *documents.Document) error {
+	r.check(r.Read(t.Context(), m, func(_ int, d *model.Document) error {
 		price = d.Lines[0].Price.String()
 		return nil
 	}))

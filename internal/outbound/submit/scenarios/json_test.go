@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // jsonExample returns an example of the manual in which acme is the recipient, with further pairs of old and new text.
@@ -19,7 +19,7 @@ func jsonExample(t *testing.T, class string, replacements ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if class != documents.ClassOrder { // these go from the supplier to the buyer
+	if class != model.ClassOrder { // these go from the supplier to the buyer
 		replacements = append(replacements, "9520001000010", "9520002000019", "9520002000019", "9520001000010")
 	}
 	return strings.NewReplacer(replacements...).Replace(string(text))
@@ -50,8 +50,8 @@ func TestJSONIsSentInThePartnersFormat(t *testing.T) {
 			if len(r.channel.sent) != 1 || !strings.Contains(r.channel.sent[0].Content, c.envelope) || !strings.Contains(preview.String(), c.envelope) {
 				t.Fatalf("sent %+v and previewed %s, want one message with %q", r.channel.sent, &preview, c.envelope)
 			}
-			var read []*documents.Document
-			r.check(r.Read(t.Context(), m, func(_ int, d *documents.Document) error { read = append(read, d); return nil }))
+			var read []*model.Document
+			r.check(r.Read(t.Context(), m, func(_ int, d *model.Document) error { read = append(read, d); return nil }))
 			if len(read) != 1 {
 				t.Fatalf("%d documents", len(read))
 			}

@@ -21,10 +21,10 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
@@ -76,7 +76,7 @@ func newRigOn(t *testing.T, pool *pgxpool.Pool, settings string) *rig {
 	r.directory = &partners.Directory{Store: &partners.Store{Pool: r.pool}, Log: log}
 	r.configure(settings)
 	d, numbers := r.directory, &journal.Numbers{Pool: r.pool}
-	r.gateway = &gateway.Gateway{Pool: r.pool, Formats: formats.All(nil), Handlers: documents.Handlers(), Log: log,
+	r.gateway = &gateway.Gateway{Pool: r.pool, Formats: formats.All(nil), Handlers: readers.Handlers(), Log: log,
 		Senders: d.BySender, Organisations: d, MaySpeakFor: d.MaySpeakFor, IsOurs: d.IsOurs, Partner: d.Partner, ConfigRevision: func() int32 { return 1 },
 		Numbers: numbers, Later: &journal.Batch{Pool: r.pool, Log: log}, Now: time.Now, NewID: newID, Wait: time.Minute}
 	store := &outbound.Store{Pool: r.pool, Numbers: numbers, Partner: d.Partner, NewID: newID,

@@ -15,9 +15,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api/inspect"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // valid requires that text has the given number of messages and no error.
@@ -52,7 +52,7 @@ func TestBareMessagesGetAnEnvelope(t *testing.T) {
 			if r.valid(sent, 2); !regexp.MustCompile(c.want).MatchString(sent) || m.DocumentCount != 2 || m.Size != int64(len(sent)) {
 				t.Errorf("%d documents, %d bytes:\n%s", m.DocumentCount, m.Size, sent)
 			}
-			r.check(r.Read(t.Context(), m, func(i int, d *documents.Document) error {
+			r.check(r.Read(t.Context(), m, func(i int, d *model.Document) error {
 				if strings.Contains(c.text, "Rösti") && i == 0 && d.Lines[0].Description != "Rösti 2*3" {
 					t.Errorf("the description reads back as %q", d.Lines[0].Description)
 				}

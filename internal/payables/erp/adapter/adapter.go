@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/due"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
@@ -183,8 +184,8 @@ type Ref struct {
 	DueDate      string `json:"due_date,omitempty"`
 	Currency     string `json:"currency,omitempty"`
 
-	Total documents.Number `json:"total,omitzero"` // including tax and rounding, before any prepayment; positive also for a credit
-	Tax   documents.Number `json:"tax,omitzero"`   // with the same sign as Total
+	Total model.Number `json:"total,omitzero"` // including tax and rounding, before any prepayment; positive also for a credit
+	Tax   model.Number `json:"tax,omitzero"`   // with the same sign as Total
 
 	// VendorRecord is the supplier's suppliers.Lineage.Record, and VendorID the ID in it if it belongs to this ERP.
 	VendorRecord string `json:"vendor_record,omitempty"`
@@ -248,7 +249,7 @@ type Entry struct {
 	Number string `json:"number,omitempty"` // the number that the ERP's users see
 	// Status is Refused for an entry that is cancelled, or that the ERP failed to import.
 	Status   documents.Reported `json:"status,omitempty"`
-	Total    documents.Number   `json:"total,omitzero"` // compared with Ref.Total, ignoring the sign
+	Total    model.Number       `json:"total,omitzero"` // compared with Ref.Total, ignoring the sign
 	Currency string             `json:"currency,omitempty"`
 	Note     string             `json:"note,omitempty"` // one line for the operator, such as the reason for Refused
 	// Unreadable names the values that the ERP has stated and the adapter could not interpret, such as `status "void"`.
@@ -262,11 +263,11 @@ type Entry struct {
 	Mark      Mark    `json:"mark,omitempty"`
 
 	// These are compared with the values of Ref.
-	VendorNumber string           `json:"vendor_number,omitempty"`
-	Supplier     string           `json:"supplier,omitempty"` // its name
-	Tax          documents.Number `json:"tax,omitzero"`
-	DueDate      string           `json:"due_date,omitempty"`
-	VendorID     string           `json:"vendor_id,omitempty"`
+	VendorNumber string       `json:"vendor_number,omitempty"`
+	Supplier     string       `json:"supplier,omitempty"` // its name
+	Tax          model.Number `json:"tax,omitzero"`
+	DueDate      string       `json:"due_date,omitempty"`
+	VendorID     string       `json:"vendor_id,omitempty"`
 	// Accounts lists the bank accounts that the ERP would pay to, separated by commas. Slashes separate several numbers of
 	// one account. Untrusted is set if the ERP itself does not trust one of the accounts.
 	Accounts  string `json:"accounts,omitempty"`

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // BooksReader is an adapter that can read the ERP's own records. Its Lookup need not search for entries that were keyed by
@@ -68,6 +68,6 @@ type ShipmentLine struct {
 	Order     string `json:"order,omitempty"`      // from the line, or else from the header
 	OrderLine string `json:"order_line,omitempty"` // as the supplier cites it
 	ledger.Item
-	Quantity documents.Number `json:"quantity,omitzero"`
-	Unit     string           `json:"unit,omitempty"`
+	Quantity model.Number `json:"quantity,omitzero"`
+	Unit     string       `json:"unit,omitempty"`
 }

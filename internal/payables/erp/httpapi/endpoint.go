@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/platform/display"
@@ -84,14 +85,14 @@ func (x *entry) value() adapter.Entry {
 		unreadable("status", x.Status)
 	}
 	if plainDecimal.MatchString(string(x.Total)) {
-		out.Total = documents.NumberOf(decimal.RequireFromString(string(x.Total)))
+		out.Total = model.NumberOf(decimal.RequireFromString(string(x.Total)))
 	} else if x.Total != "" {
 		unreadable("total", x.Total)
 	}
 	// An ERP may have used these names for something else before they were defined, so other forms are ignored.
 	out.VendorNumber = string(x.Vendor)
 	if plainDecimal.MatchString(string(x.Tax)) {
-		out.Tax = documents.NumberOf(decimal.RequireFromString(string(x.Tax)))
+		out.Tax = model.NumberOf(decimal.RequireFromString(string(x.Tax)))
 	}
 	if _, err := time.Parse(time.DateOnly, string(x.DueDate)); err == nil {
 		out.DueDate = string(x.DueDate)

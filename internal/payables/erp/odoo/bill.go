@@ -13,6 +13,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/odoo/json2"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -100,15 +101,15 @@ func billIDs(list []*bill) []int64 {
 }
 
 // signed makes an amount of a refund negative.
-func (m *bill) signed(amount decimal.Decimal) documents.Number {
+func (m *bill) signed(amount decimal.Decimal) model.Number {
 	if m.Type == "in_refund" {
 		amount = amount.Neg()
 	}
-	return documents.NumberOf(amount)
+	return model.NumberOf(amount)
 }
 
 // total returns the total before any prepayment.
-func (m *bill) total() documents.Number {
+func (m *bill) total() model.Number {
 	total := m.Total.Decimal
 	for _, text := range m.Notes.get(notePrepaid) {
 		if prepaid, err := decimal.NewFromString(text); err == nil && m.handover != uuid.Nil {

@@ -13,9 +13,9 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/odoo/json2"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const pageSize = 300
@@ -192,15 +192,15 @@ func (b *books) orderLineOf(l *orderLine, vendor int64) ledger.OrderLine {
 		price = l.Net.DivRound(l.Quantity.Decimal, 6)
 	}
 	u := b.units.byID(l.Unit)
-	line := ledger.OrderLine{ID: idList(l.ID), Item: l.Product.item(vendor), Quantity: documents.NumberOf(l.Quantity.Decimal),
-		Unit: u.code, Price: documents.NumberOf(price), Service: l.Method != "stock_moves", DownPayment: l.DownPayment}
+	line := ledger.OrderLine{ID: idList(l.ID), Item: l.Product.item(vendor), Quantity: model.NumberOf(l.Quantity.Decimal),
+		Unit: u.code, Price: model.NumberOf(price), Service: l.Method != "stock_moves", DownPayment: l.DownPayment}
 	if base := b.units.baseOf(u); u.code == "" && base.code != "" {
 		line.BaseUnit = base.code
-		line.Factor = documents.NumberOf(decimal.RequireFromString(u.Factor.DivRound(base.Factor.Decimal, 9).String()))
+		line.Factor = model.NumberOf(decimal.RequireFromString(u.Factor.DivRound(base.Factor.Decimal, 9).String()))
 	}
 	switch onReceipt := l.Product.Billing == "receive"; {
 	case line.Service && onReceipt:
-		line.Received = documents.NumberOf(l.Received.Decimal)
+		line.Received = model.NumberOf(l.Received.Decimal)
 	case !line.Service && !onReceipt:
 		line.BilledOnOrder = true
 	}
@@ -243,7 +243,7 @@ func (b *books) readReceipts(ctx context.Context, r *reading) error {
 			quantity = quantity.Neg()
 		}
 		r.add(m.ID, &ledger.Receipt{ID: idList(m.ID), Number: m.Receipt.Name, Order: m.Link.Order.Name, OrderLine: idList(m.Link.ID),
-			Delivery: m.Receipt.advice(), Date: dayOf(m.Date), Quantity: documents.NumberOf(quantity)})
+			Delivery: m.Receipt.advice(), Date: dayOf(m.Date), Quantity: model.NumberOf(quantity)})
 	}
 	return err
 }

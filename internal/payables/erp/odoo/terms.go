@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/doc/due"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/odoo/json2"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const modelTerm = "account.payment.term"
@@ -67,7 +67,7 @@ func (t paymentTerm) on(issueDate string) adapter.Term {
 	}
 	term.Due = t.Lines[0].due(issued)
 	if t.HasDiscount {
-		term.Discount = due.Discount{Percent: documents.NumberOf(t.DiscountPercent.Decimal),
+		term.Discount = due.Discount{Percent: model.NumberOf(t.DiscountPercent.Decimal),
 			Until: issued.AddDate(0, 0, t.DiscountDays).Format(time.DateOnly)}
 	}
 	return term

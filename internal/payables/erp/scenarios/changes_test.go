@@ -10,6 +10,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/suppliers"
@@ -223,7 +224,7 @@ func TestAnotherOrganisationCanReuseTheNameOfADestination(t *testing.T) {
 func TestDebitThatWasBookedAsACreditNeedsAttention(t *testing.T) {
 	r := newRig(t, erptest.Lookup)
 	r.receive(invoice{number: "A", total: 10})
-	r.ERP.Bookings[0].Total = documents.NumberOf(decimal.NewFromInt(-10))
+	r.ERP.Bookings[0].Total = model.NumberOf(decimal.NewFromInt(-10))
 	r.PollERP()
 	r.expect("A delivered total-differs", "A=10")
 }

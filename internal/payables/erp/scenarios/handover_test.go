@@ -12,6 +12,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/suppliers"
@@ -126,7 +127,7 @@ func TestTheERPMustBookTheRoundedTotal(t *testing.T) {
 	r.Receive("acme", "", rounded.Replace(r.text(invoice{number: "A", total: 10})))
 	r.HandOver()
 	for _, c := range [][2]string{{"10.00", "A delivered"}, {"10.02", "A delivered total-differs"}} {
-		r.ERP.Bookings[0].Total = documents.NumberOf(decimal.RequireFromString(c[0]))
+		r.ERP.Bookings[0].Total = model.NumberOf(decimal.RequireFromString(c[0]))
 		r.PollERP()
 		r.expect(c[1], "A=10")
 	}
@@ -136,7 +137,7 @@ func TestDisagreementsWithTheERPNeedAttention(t *testing.T) {
 	r := newRig(t, erptest.Lookup)
 	r.ERP.Bookings = []*erptest.Booking{{Entry: adapter.Entry{ID: "hand", Status: documents.Posted}, Invoice: adapter.Invoice{Ref: adapter.Ref{Number: "D"}}}}
 	r.receive(invoice{number: "A", total: 10}, invoice{number: "B", total: 20}, invoice{number: "C", total: 30}, invoice{number: "D", total: 40})
-	r.ERP.Bookings[1].Total = documents.NumberOf(decimal.RequireFromString("11.90"))
+	r.ERP.Bookings[1].Total = model.NumberOf(decimal.RequireFromString("11.90"))
 	r.ERP.Bookings[2].Status = documents.Refused
 	r.ERP.Bookings = r.ERP.Bookings[:3]
 	r.PollERP()
@@ -227,7 +228,7 @@ func TestStatusIsReportedByDocumentKey(t *testing.T) {
 	}
 	r.script(erptest.LostResponse)
 	r.receive(invoice{number: "A", total: 10}, invoice{number: "B", total: 20})
-	report(http.StatusOK, "A", api.NewReport{Is: documents.Posted, Number: "4711", Total: documents.NumberOf(decimal.NewFromInt(12))})
+	report(http.StatusOK, "A", api.NewReport{Is: documents.Posted, Number: "4711", Total: model.NumberOf(decimal.NewFromInt(12))})
 	report(http.StatusOK, "A", api.NewReport{Is: documents.Paid})
 	r.receive(invoice{number: "B", total: 21, function: "5"})
 	report(http.StatusConflict, "B", api.NewReport{Is: documents.Posted}) // the ERP means the replaced version

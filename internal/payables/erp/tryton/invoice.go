@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -72,8 +73,8 @@ func (b *books) invoiceHeads(ctx context.Context, domain ...any) (list []invoice
 
 func (i *invoice) entry() adapter.Entry {
 	e := adapter.Entry{ID: strconv.FormatInt(i.ID, 10), Number: i.Number, Status: documents.Taken,
-		Total: documents.NumberOf(i.Total.Decimal), Currency: i.Currency.Code, Payment: i.payment(),
-		VendorNumber: i.Party.Code, Supplier: i.Party.Name, Tax: documents.NumberOf(i.Tax.Decimal), DueDate: i.dueDate(),
+		Total: model.NumberOf(i.Total.Decimal), Currency: i.Currency.Code, Payment: i.payment(),
+		VendorNumber: i.Party.Code, Supplier: i.Party.Name, Tax: model.NumberOf(i.Tax.Decimal), DueDate: i.dueDate(),
 		VendorID: strconv.FormatInt(i.Party.ID, 10), Mark: i.mark()}
 	e.Accounts, e.Untrusted = describeAccounts(i.accounts)
 	for line := range strings.Lines(i.Comment) {

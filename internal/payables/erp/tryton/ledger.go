@@ -13,9 +13,9 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // ledgerPage is the number of records that one request reads.
@@ -190,9 +190,9 @@ func (o originals) orderOf(p *orderedPart) string {
 	return cmp.Or(o[p.returned()], p.Origin.Purchase.Number)
 }
 
-func (p *orderedPart) quantity() documents.Number {
+func (p *orderedPart) quantity() model.Number {
 	// The text has no trailing zeros.
-	return documents.NumberOf(decimal.RequireFromString(p.Unit.convert(p.Quantity, p.Origin.Unit).String()))
+	return model.NumberOf(decimal.RequireFromString(p.Unit.convert(p.Quantity, p.Origin.Unit).String()))
 }
 
 var ledgerStatuses = map[string]ledger.Status{
@@ -224,7 +224,7 @@ func (r *ledgerReader) readInvoices(ctx context.Context) error {
 	lines, err := r.billedLines(ctx, ids)
 	for _, x := range rows {
 		i := &ledger.Invoice{ID: x.id(), Entry: x.Number, Vendor: x.Party.value(), Number: x.Reference, Date: x.Date.String(),
-			Currency: x.Currency.Code, Total: documents.NumberOf(x.Total.Decimal), Status: cmp.Or(ledgerStatuses[x.State], ledger.Posted),
+			Currency: x.Currency.Code, Total: model.NumberOf(x.Total.Decimal), Status: cmp.Or(ledgerStatuses[x.State], ledger.Posted),
 			Lines: lines[x.ID]}
 		for _, d := range x.Sources {
 			id, errID := uuid.Parse(strings.TrimSuffix(strings.TrimPrefix(d.Name, namePrefix), ".xml"))
@@ -262,7 +262,7 @@ func (b *books) billedLines(ctx context.Context, invoices []int64) (map[int64][]
 	lines := map[int64][]ledger.InvoiceLine{}
 	for _, l := range rows {
 		lines[l.Invoice] = append(lines[l.Invoice], ledger.InvoiceLine{Order: numbers.orderOf(&l.orderedPart), OrderLine: l.Origin.id(),
-			Quantity: l.quantity(), Net: documents.NumberOf(l.Amount.Decimal)})
+			Quantity: l.quantity(), Net: model.NumberOf(l.Amount.Decimal)})
 	}
 	return lines, err
 }
@@ -321,15 +321,15 @@ func (r *ledgerReader) readOrders(ctx context.Context) error {
 }
 
 func (l *purchaseLine) value(units codedUnits) ledger.OrderLine {
-	out := ledger.OrderLine{ID: strconv.FormatInt(l.ID, 10), Quantity: documents.NumberOf(l.Quantity), Service: l.service(),
+	out := ledger.OrderLine{ID: strconv.FormatInt(l.ID, 10), Quantity: model.NumberOf(l.Quantity), Service: l.service(),
 		Item: ledger.Item{SupplierItem: l.SupplierItem.Code, Description: oneLine(l.Description)}}
 	if l.Price != nil {
-		out.Price = documents.NumberOf(l.Price.Decimal)
+		out.Price = model.NumberOf(l.Price.Decimal)
 	}
 	if l.Unit != nil {
 		out.Unit = l.Unit.Code
 		if base := units.baseOf(l.Unit); out.Unit == "" && base != nil {
-			out.BaseUnit, out.Factor = base.Code, documents.NumberOf(l.Unit.Factor)
+			out.BaseUnit, out.Factor = base.Code, model.NumberOf(l.Unit.Factor)
 		}
 	}
 	if p := l.Product; p != nil {

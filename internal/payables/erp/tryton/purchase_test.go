@@ -16,9 +16,9 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 )
 
@@ -234,7 +234,7 @@ func (r *rig) advice(t *testing.T, order, suffix string, quantities ...int64) *a
 	}
 	for i, q := range quantities {
 		a.Shipment.Lines = append(a.Shipment.Lines, adapter.ShipmentLine{Order: order, Item: ledger.Item{GTIN: beansGTIN},
-			Quantity: documents.NumberOf(decimal.NewFromInt(q)), Unit: "H87"})
+			Quantity: model.NumberOf(decimal.NewFromInt(q)), Unit: "H87"})
 		r.assign(t, a, order, q, q)
 		a.Assignments[i].Index = i
 	}

@@ -14,10 +14,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	trytontest "github.com/edigw/edigw/internal/testkit/tryton"
@@ -160,7 +160,7 @@ func (s sample) invoice(number string) *adapter.Invoice {
 	key := uuid.New()
 	return &adapter.Invoice{UBL: []byte(text), Original: adapter.File{Name: "original.edi", Content: []byte("UNB+")},
 		Ref: adapter.Ref{Key: key, ID: key, Supplier: "Muster Kaffee GmbH", Number: number, Credit: s.credit, IssueDate: "2026-11-27", DueDate: dueDate,
-			Currency: "EUR", Total: documents.NumberOf(decimal.RequireFromString(payable).Add(decimal.RequireFromString(prepaid)))}}
+			Currency: "EUR", Total: model.NumberOf(decimal.RequireFromString(payable).Add(decimal.RequireFromString(prepaid)))}}
 }
 
 // rows returns Tryton's invoices with the given reference.

@@ -12,11 +12,11 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
-func count(value int) documents.Number { return documents.NumberOf(decimal.NewFromInt(int64(value))) }
+func count(value int) model.Number { return model.NumberOf(decimal.NewFromInt(int64(value))) }
 
 func goodsLine(id, gtin string, quantity, price int) ledger.OrderLine {
 	return ledger.OrderLine{ID: id, Item: ledger.Item{GTIN: gtin}, Quantity: count(quantity), Unit: "C62", Price: count(price)}
@@ -76,7 +76,7 @@ func TestAssign(t *testing.T) {
 	twiceBilled := func(quantity string) func(*chain.OrderAccount) {
 		return func(a *chain.OrderAccount) {
 			each := decimal.RequireFromString(quantity)
-			entry := &ledger.Invoice{Lines: []ledger.InvoiceLine{{OrderLine: "a", Quantity: documents.NumberOf(each)}}}
+			entry := &ledger.Invoice{Lines: []ledger.InvoiceLine{{OrderLine: "a", Quantity: model.NumberOf(each)}}}
 			a.Invoices, a.Billed["a"] = []*ledger.Invoice{entry, entry}, each.Add(each)
 		}
 	}

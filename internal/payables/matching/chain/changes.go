@@ -7,7 +7,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Line.Status of a change whose action is not known.
@@ -31,7 +31,7 @@ func (o *order) amend(m *member) {
 	case m.doubtful:
 		o.notApplied(m, nil, "it does not say which of several orders it is for")
 		return
-	case m.Status == documents.StatusRejected:
+	case m.Status == model.StatusRejected:
 		o.cancelled = true
 		return
 	}
@@ -52,7 +52,7 @@ func (o *order) amend(m *member) {
 		}
 		const addition = "2" // UNTDID 1225
 		isNew := m.Function == addition || line == nil && (m.Change == "" || m.Whole) || m.Whole && listed[line] ||
-			l.Status == documents.StatusAdded && (line == nil || trimZeros(line.No) != trimZeros(no))
+			l.Status == model.StatusAdded && (line == nil || trimZeros(line.No) != trimZeros(no))
 		switch {
 		case l.Status == statusUnknown:
 			o.notApplied(m, l, "its action is not known")
@@ -70,7 +70,7 @@ func (o *order) amend(m *member) {
 			o.setQuantity(m, line, decimal.Zero)
 		}
 	}
-	o.stated = documents.Number{}
+	o.stated = model.Number{}
 	if m.Whole {
 		o.stated = m.value()
 	}
@@ -80,7 +80,7 @@ func (o *order) changeLine(m *member, l *Line, line *orderLine) {
 	const deletion = "3" // UNTDID 1225
 	quantity, ok := l.quantityFor(line.Line)
 	switch {
-	case m.Function == deletion || l.Status == documents.StatusRejected:
+	case m.Function == deletion || l.Status == model.StatusRejected:
 		o.setQuantity(m, line, decimal.Zero)
 		line.deleted = true
 	case ok:
@@ -95,15 +95,15 @@ func (o *order) changeLine(m *member, l *Line, line *orderLine) {
 	}
 	if l.priced() {
 		line.past = append(line.past, pastPrice{line.Line, line.currency, m.IssueDate})
-		changed.Net, changed.Gross, changed.Amount, changed.Charges = l.Net, l.Gross, documents.Number{}, documents.Number{}
+		changed.Net, changed.Gross, changed.Amount, changed.Charges = l.Net, l.Gross, model.Number{}, model.Number{}
 		if l.unit() != "" { // a price without a unit refers to the unit of its own line
 			changed.Net, changed.Gross = l.Net.per(l.unit()), l.Gross.per(l.unit())
 			changed.Quantities = withPackSizes(line.Line, l)
 		}
 		if ok && l.effective() != nil && quantity.IsPositive() {
 			own, _ := changed.quantityFor(&changed) // the quantity that its amount refers to
-			changed.Amount = documents.NumberOf(l.Amount.Decimal().Mul(own).Div(quantity))
-			changed.Charges = documents.NumberOf(l.Charges.Decimal().Mul(own).Div(quantity))
+			changed.Amount = model.NumberOf(l.Amount.Decimal().Mul(own).Div(quantity))
+			changed.Charges = model.NumberOf(l.Charges.Decimal().Mul(own).Div(quantity))
 		}
 		line.currency = cmp.Or(l.Currency, m.Currency, line.currency)
 	}

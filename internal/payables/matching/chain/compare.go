@@ -9,7 +9,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // Options configure a comparison.
@@ -183,11 +183,11 @@ func applySentRevisions(all []*member) {
 	earlier := map[Reference][]*member{}
 	for _, m := range sent {
 		revision, ended := m.revision(), Superseded
-		if revision == documents.RevisionCancel {
+		if revision == model.RevisionCancel {
 			m.state, ended = Cancelled, Cancelled
 		}
 		// Responses accumulate, and often share the order's number.
-		repeats := m.Class != msgtype.OrderResponse && revision != documents.RevisionPartial
+		repeats := m.Class != msgtype.OrderResponse && revision != model.RevisionPartial
 		for _, e := range earlier[m.Self()] {
 			sameDocument := e.Effect == m.Effect && e.Buyer == m.Buyer && year(e.IssueDate) == year(m.IssueDate)
 			if e.state == Live && (m.Class != msgtype.Order || e.Release == m.Release) &&
@@ -213,7 +213,7 @@ func year(date string) string { return date[:min(len(date), 4)] }
 func groupByOrder(members []*member) (groups [][]*member) {
 	// An order heads a group unless it is an earlier version or an amendment of one that does.
 	ranks := []func(*member) bool{
-		func(m *member) bool { return m.state == Live && m.revision() != documents.RevisionPartial },
+		func(m *member) bool { return m.state == Live && m.revision() != model.RevisionPartial },
 		func(m *member) bool { return m.state == Live },
 		func(m *member) bool { return m.state == Cancelled && len(m.Lines) > 0 },
 		func(m *member) bool { return m.state == Cancelled },
@@ -320,7 +320,7 @@ func prepare(group []*member, options Options) *order {
 			continue
 		}
 		// The receive path stores a cancellation as cancelled.
-		if m.Class == msgtype.Order && (m.state == Live || m.Change != "" && m.state == Cancelled && m.Status == documents.StatusRejected) {
+		if m.Class == msgtype.Order && (m.state == Live || m.Change != "" && m.state == Cancelled && m.Status == model.StatusRejected) {
 			o.amend(m)
 		}
 	}

@@ -11,20 +11,20 @@ import (
 	"github.com/google/uuid"
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // parse builds a document from "KIND NUMBER key=value …; line; line". A line is "ITEM QUANTITY key=value …", where
 // ITEM is a GTIN or "-". Documents cite the order PO unless they have order=.
 func parse(t testing.TB, position int, text string) *chain.Document {
 	t.Helper()
-	number := func(s string) documents.Number { return documents.NumberOf(decimal.RequireFromString(s)) }
+	number := func(s string) model.Number { return model.NumberOf(decimal.RequireFromString(s)) }
 	parts := strings.Split(text, ";")
 	head := strings.Fields(parts[0])
 	kind := map[string][2]string{"order": {"order", "220"}, "response": {"order_response", "231"}, "despatch": {"despatch", "351"},
 		"invoice": {"invoice", "380"}, "credit": {"invoice", "381"}, "change": {"order_change", "230"}}[head[0]]
-	d := &documents.Document{ID: uuid.UUID{15: byte(position + 1)}, Class: kind[0], TypeCode: kind[1], Number: head[1],
+	d := &model.Document{ID: uuid.UUID{15: byte(position + 1)}, Class: kind[0], TypeCode: kind[1], Number: head[1],
 		IssueDate: "2026-03-01", Currency: "EUR", OrderReference: "PO", MessageType: "INVOIC D.96A"}
 	state, sent := chain.Live, false
 	var ssccs []string
@@ -33,10 +33,10 @@ func parse(t testing.TB, position int, text string) *chain.Document {
 		case "order":
 			d.OrderReference, _, _ = strings.Cut(value, ",")
 			for order := range strings.SplitSeq(value, ",") {
-				d.Detail.References = append(d.Detail.References, documents.Reference{Role: "order", Qualifier: "ON", Number: order})
+				d.Detail.References = append(d.Detail.References, model.Reference{Role: "order", Qualifier: "ON", Number: order})
 			}
 		case "invoice", "despatch_advice", "delivery_note", "order_release", "order_change", "bill_of_lading":
-			d.Detail.References = append(d.Detail.References, documents.Reference{Role: key, Number: value})
+			d.Detail.References = append(d.Detail.References, model.Reference{Role: key, Number: value})
 		case "date":
 			d.IssueDate = value
 		case "type":
@@ -50,19 +50,19 @@ func parse(t testing.TB, position int, text string) *chain.Document {
 		case "net":
 			d.Totals.TaxExclusive = number(value)
 		case "prepaid":
-			d.Totals.Prepaid, d.Totals.Payable = number(value), documents.NumberOf(d.Totals.TaxInclusive.Decimal().Sub(number(value).Decimal()))
+			d.Totals.Prepaid, d.Totals.Payable = number(value), model.NumberOf(d.Totals.TaxInclusive.Decimal().Sub(number(value).Decimal()))
 		case "charges":
 			d.Totals.Charges = number(value)
 		case "allowances":
 			d.Totals.Allowances = number(value)
 		case "percent_off":
-			d.Detail.Order = &documents.Order{AllowanceCharges: []documents.AllowanceCharge{{Percent: number(value)}}}
+			d.Detail.Order = &model.Order{AllowanceCharges: []model.AllowanceCharge{{Percent: number(value)}}}
 		case "due":
 			d.Totals.Payable = number(value)
 		case "class":
 			d.Class = value
 		case "status":
-			d.Detail.Order = &documents.Order{Status: value}
+			d.Detail.Order = &model.Order{Status: value}
 		case "buyer":
 			d.Buyer.ID = value
 		case "supplier":
@@ -79,7 +79,7 @@ func parse(t testing.TB, position int, text string) *chain.Document {
 	}
 	for i, part := range parts[1:] {
 		fields := strings.Fields(part)
-		l := documents.Line{No: fmt.Sprint(i + 1), GTIN: strings.Trim(fields[0], "-"), Price: number("10"), Detail: &documents.LineDetail{}}
+		l := model.Line{No: fmt.Sprint(i + 1), GTIN: strings.Trim(fields[0], "-"), Price: number("10"), Detail: &model.LineDetail{}}
 		if fields[1] != "-" {
 			l.Quantity = number(fields[1])
 		}
@@ -87,25 +87,25 @@ func parse(t testing.TB, position int, text string) *chain.Document {
 			switch key, value, _ := strings.Cut(option, "="); key {
 			case "labels":
 				for label := range strings.SplitSeq(value, ",") {
-					l.Detail.Identifiers = append(l.Detail.Identifiers, documents.Identifier{Scheme: "ML", Value: "1000" + label})
+					l.Detail.Identifiers = append(l.Detail.Identifiers, model.Identifier{Scheme: "ML", Value: "1000" + label})
 				}
 			case "vat":
 				l.TaxRate = number(value)
 			case "unit":
 				l.Unit = value
 			case "price":
-				if l.Price = (documents.Number{}); value != "" {
+				if l.Price = (model.Number{}); value != "" {
 					l.Price = number(value)
 				}
 			case "gross":
-				l.Detail.Prices = []documents.Price{{Role: "gross", Price: number(value)}}
+				l.Detail.Prices = []model.Price{{Role: "gross", Price: number(value)}}
 			case "per":
 				basis, unit, _ := strings.Cut(value, ":")
 				l.PriceBasis, l.PriceUnit = number(basis), unit
 			case "amount":
 				l.NetAmount = number(value)
 			case "allowance", "charge":
-				a := documents.AllowanceCharge{Charge: key == "charge"}
+				a := model.AllowanceCharge{Charge: key == "charge"}
 				if percent, ok := strings.CutSuffix(value, "%"); ok {
 					a.Percent = number(percent)
 				} else if value != "" {
@@ -117,7 +117,7 @@ func parse(t testing.TB, position int, text string) *chain.Document {
 			case "ordered":
 				l.Ordered = number(value)
 			case "IA", "BP", "IB", "IH", "IR", "IP", "IQ", "DR":
-				part := documents.Schedule{RawStatus: key, Status: map[string]string{
+				part := model.Schedule{RawStatus: key, Status: map[string]string{
 					"IA": "accepted", "BP": "changed", "IB": "backordered", "IH": "received", "IR": "rejected",
 					"IP": "changed", "IQ": "changed", "DR": "changed"}[key]}
 				if value != "" {
@@ -139,12 +139,12 @@ func parse(t testing.TB, position int, text string) *chain.Document {
 			case "action":
 				l.Detail.Action = value
 			case "MF", "IS", "HS", "SK":
-				l.Detail.Items = append(l.Detail.Items, documents.Identifier{Scheme: key, Value: value})
+				l.Detail.Items = append(l.Detail.Items, model.Identifier{Scheme: key, Value: value})
 			case "despatch_advice", "order_release":
-				l.Detail.References = []documents.Reference{{Role: key, Number: value}}
+				l.Detail.References = []model.Reference{{Role: key, Number: value}}
 			case "delivered", "per_package", "backorder":
 				quantity, unit, _ := strings.Cut(value, ":")
-				l.Detail.Quantities = append(l.Detail.Quantities, documents.Quantity{Role: key, Quantity: number(quantity), Unit: unit})
+				l.Detail.Quantities = append(l.Detail.Quantities, model.Quantity{Role: key, Quantity: number(quantity), Unit: unit})
 			default:
 				t.Fatalf("unknown option %s", option)
 			}

@@ -15,7 +15,6 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // State says whether a document is in effect. Only live documents count.
@@ -58,10 +57,10 @@ type Document struct {
 	Whole  bool   `json:"whole,omitempty"`  // the change lists every line of the order
 
 	// The totals have no sign.
-	NetTotal   documents.Number `json:"net_total,omitzero"`
-	GrossTotal documents.Number `json:"gross_total,omitzero"`
-	Prepaid    documents.Number `json:"prepaid,omitzero"` // the part of GrossTotal that an invoice deducts as paid
-	Charges    documents.Number `json:"charges,omitzero"` // on the whole order
+	NetTotal   model.Number `json:"net_total,omitzero"`
+	GrossTotal model.Number `json:"gross_total,omitzero"`
+	Prepaid    model.Number `json:"prepaid,omitzero"` // the part of GrossTotal that an invoice deducts as paid
+	Charges    model.Number `json:"charges,omitzero"` // on the whole order
 
 	Allowances decimal.Decimal `json:"allowances,omitzero"` // on the whole order
 	Rate       decimal.Decimal `json:"rate,omitzero"`       // the order's further charges less allowances, as a share of its lines
@@ -102,7 +101,7 @@ type Document struct {
 	// The state of Add.
 	added, lineCount int // lines passed to it, and lines of the document
 	tally            model.LineTally
-	lineTotal        documents.Number
+	lineTotal        model.Number
 	componentBalance decimal.Decimal // the part of Balance that comes from sub-lines
 }
 
@@ -155,9 +154,9 @@ type Line struct {
 	Gross      *Price     `json:"gross,omitempty"`
 	Currency   string     `json:"currency,omitempty"` // of the prices, if it is not the document's
 	// Amount is the net line amount. It is set only if the line has no net price, or has allowances or charges.
-	Amount  documents.Number `json:"amount,omitzero"`
-	Charges documents.Number `json:"charges,omitzero"` // the part of Amount that is charges
-	Total   documents.Number `json:"total,omitzero"`   // the stated net line amount, if it is in the document's currency
+	Amount  model.Number `json:"amount,omitzero"`
+	Charges model.Number `json:"charges,omitzero"` // the part of Amount that is charges
+	Total   model.Number `json:"total,omitzero"`   // the stated net line amount, if it is in the document's currency
 }
 
 // Quantity is a number of units.
@@ -224,8 +223,8 @@ func (d *Document) References() (list []Reference) {
 	return slices.Compact(list)
 }
 
-func (d *Document) revision() documents.Revision {
-	return (&documents.Document{Function: d.Function}).Revision()
+func (d *Document) revision() model.Revision {
+	return (&model.Document{Function: d.Function}).Revision()
 }
 
 // credits reports whether l, a line of invoice d, takes goods back.

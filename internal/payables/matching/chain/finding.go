@@ -8,7 +8,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // The codes of warnings, which report that an invoice differs from its order.
@@ -56,16 +56,16 @@ const (
 
 // Finding is a difference between a document and its order, or something that could not be compared.
 type Finding struct {
-	Severity  string           `json:"severity"`
-	Code      string           `json:"code"`
-	Line      string           `json:"line,omitempty"`       // the line's number, or its position if it has none
-	OrderLine string           `json:"order_line,omitempty"` // likewise
-	Expected  documents.Number `json:"expected,omitzero"`    // the ordered or despatched quantity, or the order's price
-	Actual    documents.Number `json:"actual,omitzero"`      // the quantity invoiced so far, or the invoiced price
-	Message   string           `json:"message"`
-	Shared    bool             `json:"shared,omitempty"` // Actual includes other invoices
-	Booked    bool             `json:"booked,omitempty"` // it exceeds the order together with invoices that only the ERP has
-	Level     int              `json:"level,omitempty"`  // the rollback.Level of the first release that makes this finding
+	Severity  string       `json:"severity"`
+	Code      string       `json:"code"`
+	Line      string       `json:"line,omitempty"`       // the line's number, or its position if it has none
+	OrderLine string       `json:"order_line,omitempty"` // likewise
+	Expected  model.Number `json:"expected,omitzero"`    // the ordered or despatched quantity, or the order's price
+	Actual    model.Number `json:"actual,omitzero"`      // the quantity invoiced so far, or the invoiced price
+	Message   string       `json:"message"`
+	Shared    bool         `json:"shared,omitempty"` // Actual includes other invoices
+	Booked    bool         `json:"booked,omitempty"` // it exceeds the order together with invoices that only the ERP has
+	Level     int          `json:"level,omitempty"`  // the rollback.Level of the first release that makes this finding
 
 	// OnlyPrices is set on a price difference if the invoice's price differences explain all that it asks for beyond the order.
 	OnlyPrices bool `json:"only_prices,omitempty"`

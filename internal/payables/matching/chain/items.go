@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // ItemNumber is an item number with its type. Its value is normalised.
@@ -41,7 +41,7 @@ var itemTypes = map[string]string{
 const maxItemNumbers = 10
 
 // otherNumbers returns those of a line's further identifiers that identify its own item, or the one that it substitutes.
-func otherNumbers(ids []documents.Identifier) (list []ItemNumber) {
+func otherNumbers(ids []model.Identifier) (list []ItemNumber) {
 	for _, id := range ids {
 		const accompanies = "2" // UNTDID 4347
 		if kind := itemTypes[id.Scheme]; kind != "" && id.Function != accompanies && len(list) < maxItemNumbers {

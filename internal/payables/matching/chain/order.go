@@ -8,7 +8,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/docnumber"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // order is an order with its changes and responses applied.
@@ -42,7 +42,7 @@ type order struct {
 	unidentified bool                         // a despatched line could be for any item
 	rates        map[poolUnit]decimal.Decimal // see impliedQuantity
 
-	stated  documents.Number // the total, unless a change has outdated it
+	stated  model.Number // the total, unless a change has outdated it
 	charges decimal.Decimal
 	value   decimal.Decimal // of the pools that have one, with the charges; see appraise
 	valued  bool            // value covers the whole order
@@ -120,7 +120,7 @@ func newOrder(m *member, options Options) *order {
 
 func (o *order) add(m *member, l *Line) *orderLine {
 	line := &orderLine{Line: l, currency: cmp.Or(l.Currency, m.Currency), key: l.itemKey()}
-	if l.Status != documents.StatusRejected {
+	if l.Status != model.StatusRejected {
 		line.ordered, _ = l.quantityFor(l)
 	}
 	line.confirmed, o.lines = line.ordered, append(o.lines, line)
@@ -200,23 +200,23 @@ func (m *member) noteUnit(l *Line, line *orderLine) {
 type Total struct {
 	OrderLines []string `json:"order_lines"`
 	Item
-	Unit       string           `json:"unit,omitempty"`
-	Ordered    documents.Number `json:"ordered,omitzero"`
-	Confirmed  documents.Number `json:"confirmed,omitzero"`  // only if a response changed the quantity
-	Despatched documents.Number `json:"despatched,omitzero"` // absent without a despatch advice, or if it is unknown
-	Received   documents.Number `json:"received,omitzero"`   // absent unless the ERP records goods receipts for the item
-	Invoiced   documents.Number `json:"invoiced,omitzero"`   // less credits
-	Prices     []PricePair      `json:"prices,omitempty"`
+	Unit       string       `json:"unit,omitempty"`
+	Ordered    model.Number `json:"ordered,omitzero"`
+	Confirmed  model.Number `json:"confirmed,omitzero"`  // only if a response changed the quantity
+	Despatched model.Number `json:"despatched,omitzero"` // absent without a despatch advice, or if it is unknown
+	Received   model.Number `json:"received,omitzero"`   // absent unless the ERP records goods receipts for the item
+	Invoiced   model.Number `json:"invoiced,omitzero"`   // less credits
+	Prices     []PricePair  `json:"prices,omitempty"`
 }
 
 // PricePair is an ordered price and a price that was invoiced for it, both for the same quantity.
 type PricePair struct {
-	Ordered  documents.Number `json:"ordered"`
-	Invoiced documents.Number `json:"invoiced,omitzero"` // absent until an invoice's price has been compared
-	Per      documents.Number `json:"per"`
-	Unit     string           `json:"unit,omitempty"`
-	Currency string           `json:"currency,omitempty"`
-	Differs  bool             `json:"differs,omitempty"` // it is higher by more than the tolerance
+	Ordered  model.Number `json:"ordered"`
+	Invoiced model.Number `json:"invoiced,omitzero"` // absent until an invoice's price has been compared
+	Per      model.Number `json:"per"`
+	Unit     string       `json:"unit,omitempty"`
+	Currency string       `json:"currency,omitempty"`
+	Differs  bool         `json:"differs,omitempty"` // it is higher by more than the tolerance
 }
 
 // maxPricePairs limits the prices that are listed for one item.

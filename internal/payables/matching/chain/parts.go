@@ -5,12 +5,12 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // countParts sets the quantity of a response line to the sum of the parts that the supplier has not rejected. The
 // source line counts only the parts that are accepted now, without those that are backordered or on hold.
-func (l *Line) countParts(source *documents.Line) {
+func (l *Line) countParts(source *model.Line) {
 	const balanceBackordered = "BP" // ACK01: the stated quantity is shipped, and the rest follows
 	const quantityChanged = "IQ"
 	var kept, rejected, restated, largest decimal.Decimal
@@ -24,7 +24,7 @@ func (l *Line) countParts(source *documents.Line) {
 		if unit = cmp.Or(unit, part.Unit); unitOf(cmp.Or(part.Unit, unit)) != unitOf(unit) {
 			return
 		}
-		if part.Status == documents.StatusRejected {
+		if part.Status == model.StatusRejected {
 			rejected = rejected.Add(part.Quantity.Decimal())
 			continue
 		}
@@ -51,6 +51,6 @@ func (l *Line) countParts(source *documents.Line) {
 	case len(l.Quantities) == 0:
 		l.Quantities = []Quantity{{kept, unit}}
 	case kept.GreaterThan(l.Quantities[0].Value), overlap:
-		l.Quantities, l.Amount = []Quantity{{kept, unit}}, documents.Number{} // the amount was for the other quantity
+		l.Quantities, l.Amount = []Quantity{{kept, unit}}, model.Number{} // the amount was for the other quantity
 	}
 }

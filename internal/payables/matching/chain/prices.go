@@ -6,7 +6,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // verdict is the result of comparing two prices, from the worst to the best.
@@ -47,8 +47,8 @@ func (l *Line) effective() *Price {
 
 func (l *Line) withoutCharges() *Line {
 	bare := *l
-	if bare.Charges = (documents.Number{}); l.Amount.Valid() {
-		bare.Amount = documents.NumberOf(l.Amount.Decimal().Sub(l.Charges.Decimal()))
+	if bare.Charges = (model.Number{}); l.Amount.Valid() {
+		bare.Amount = model.NumberOf(l.Amount.Decimal().Sub(l.Charges.Decimal()))
 	}
 	return &bare
 }
@@ -171,12 +171,12 @@ func (o *order) checkPrice(b *billed) {
 }
 
 // money returns a price with two to six decimal places.
-func money(value decimal.Decimal) documents.Number {
+func money(value decimal.Decimal) model.Number {
 	if isShort(value) {
 		return withPlaces(value, 2)
 	}
 	if cents := value.Round(2); cents.Equal(value.Round(6)) {
-		return documents.NumberOf(decimal.RequireFromString(cents.StringFixed(2)))
+		return model.NumberOf(decimal.RequireFromString(cents.StringFixed(2)))
 	}
 	return rounded(value)
 }

@@ -9,9 +9,10 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/orderchain"
 )
 
@@ -27,7 +28,7 @@ func summarise(t *testing.T, source *orderchain.Document) *chain.Document {
 var allFormats = formats.All(nil)
 
 // mapped returns the only document of a payload.
-func mapped(t *testing.T, text string) (s *documents.Document) {
+func mapped(t *testing.T, text string) (s *model.Document) {
 	t.Helper()
 	p, reading := edi.Bytes([]byte(text)), gateway.Reading{}
 	err := gateway.Walk(p, allFormats, reading, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
@@ -35,7 +36,7 @@ func mapped(t *testing.T, text string) (s *documents.Document) {
 			return fault
 		}
 		return f.Scan(p, ic, reading, func(i int, b *edi.Body) error {
-			d, findings := documents.Map(ic, i, b, nil)
+			d, findings := readers.Map(ic, i, b, nil)
 			if d == nil {
 				return findings[0]
 			}

@@ -13,7 +13,7 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/ledger"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // packUnit is the code by which a supplier can count a unit that the ERP has defined itself.
@@ -70,10 +70,10 @@ func (p *Purchase) Summarise() *Document {
 
 // summariseTerms returns the summary without receipts and invoices. Packs are counted in their base unit.
 func (p *Purchase) summariseTerms() *Document {
-	source := documents.Document{Class: msgtype.Order, TypeCode: "220", Number: p.Order.Number, IssueDate: p.Order.Date,
+	source := model.Document{Class: msgtype.Order, TypeCode: "220", Number: p.Order.Number, IssueDate: p.Order.Date,
 		Currency: p.Order.Currency}
 	for _, l := range p.Order.Lines {
-		line := documents.Line{No: l.Number, GTIN: l.GTIN, BuyerItem: l.BuyerItem,
+		line := model.Line{No: l.Number, GTIN: l.GTIN, BuyerItem: l.BuyerItem,
 			SupplierItem: l.SupplierItem, Description: l.Description, Quantity: l.Quantity, Unit: l.Unit, Price: l.Price}
 		if l.Factor.Sign() > 0 && l.Quantity.Valid() {
 			line.Quantity = rounded(l.Quantity.Decimal().Mul(l.Factor.Decimal()))
@@ -169,7 +169,7 @@ func (o *order) returnedLine(returned *ledger.OrderLine, quantity decimal.Decima
 
 // locate returns the position of the order line that a record is for, or 0, and its quantity in base units. An empty unit
 // is that of the order line.
-func (x *purchaseLines) locate(id string, item ledger.Item, quantity documents.Number, unit string) (int, decimal.Decimal) {
+func (x *purchaseLines) locate(id string, item ledger.Item, quantity model.Number, unit string) (int, decimal.Decimal) {
 	o := x.order
 	if returned := x.returns[id]; returned != nil {
 		if line, base := o.returnedLine(returned, quantity.Decimal()); line != nil {

@@ -8,12 +8,12 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 func TestThreeWayMatch(t *testing.T) {
-	n := func(value int64) documents.Number { return documents.NumberOf(decimal.NewFromInt(value)) }
+	n := func(value int64) model.Number { return model.NumberOf(decimal.NewFromInt(value)) }
 	lines := []ledger.InvoiceLine{{Order: "PO", OrderLine: "17", Quantity: n(60)}}
 	for _, c := range []struct {
 		name, docs, want string

@@ -8,8 +8,8 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/debt"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/orderchain"
 )
 
@@ -20,7 +20,7 @@ type payables struct {
 	decisions chain.Decisions
 }
 
-func (p *payables) passes(d *documents.Document) bool {
+func (p *payables) passes(d *model.Document) bool {
 	own := chain.Summarise(d)
 	options := twoPercent
 	options.Decisions = p.decisions
@@ -38,7 +38,7 @@ func (p *payables) passes(d *documents.Document) bool {
 	var advices, others []*chain.Document
 	counted := debt.CountedBefore(invoice, p.known)
 	for _, other := range p.docs {
-		if other.Class == documents.ClassDespatch {
+		if other.Class == model.ClassDespatch {
 			advices = append(advices, other)
 		} else if slices.ContainsFunc(counted, func(k *debt.Known) bool { return k.Document == other.ID }) {
 			others = append(others, other)
@@ -55,7 +55,7 @@ func (p *payables) passes(d *documents.Document) bool {
 	return debt.Judge(invoice, p.known) == nil
 }
 
-func (p *payables) pay(d *documents.Document, byOperator bool) {
+func (p *payables) pay(d *model.Document, byOperator bool) {
 	p.docs = append(p.docs, chain.Summarise(d))
 	p.decisions.Released[d.ID] = true
 	p.decisions.Accepted[d.ID] = byOperator

@@ -5,7 +5,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // respond applies a response. A confirmed quantity replaces the ordered one. A confirmed price does not, because the
@@ -24,9 +24,9 @@ func (o *order) respond(m *member) {
 func (o *order) applyResponse(m *member) {
 	for _, line := range o.lines {
 		switch {
-		case m.Status == documents.StatusRejected:
+		case m.Status == model.StatusRejected:
 			line.confirmed = decimal.Zero
-		case m.Status == documents.StatusAccepted && len(m.lines) == 0:
+		case m.Status == model.StatusAccepted && len(m.lines) == 0:
 			line.confirmed = line.ordered
 		}
 	}
@@ -34,12 +34,12 @@ func (o *order) applyResponse(m *member) {
 	cursors := lineCursors{}
 	for _, l := range m.lines {
 		status := cmp.Or(l.Status, m.Status)
-		if status == documents.StatusReceived {
+		if status == model.StatusReceived {
 			continue
 		}
 		found := o.answeredBy(l)
 		if len(found) == 0 {
-			if status == documents.StatusAdded || status == documents.StatusChanged && l.itemKey() != (ItemNumber{}) {
+			if status == model.StatusAdded || status == model.StatusChanged && l.itemKey() != (ItemNumber{}) {
 				added := o.add(m, l)
 				added.added = true
 				added.ordered, answered[added] = decimal.Zero, true
@@ -55,15 +55,15 @@ func (o *order) applyResponse(m *member) {
 		}
 		quantity, ok := l.quantityFor(line.Line)
 		switch {
-		case status == documents.StatusRejected:
+		case status == model.StatusRejected:
 			quantity = decimal.Zero
-		case status == documents.StatusBackordered && !answered[line]:
+		case status == model.StatusBackordered && !answered[line]:
 			quantity = decimal.Max(quantity, line.ordered)
 		case ok:
 		case len(l.Quantities) > 0:
 			m.noteUnit(l, line)
 			continue
-		case status == documents.StatusAccepted && !answered[line]:
+		case status == model.StatusAccepted && !answered[line]:
 			quantity = line.ordered
 		default:
 			continue
@@ -79,11 +79,11 @@ func (o *order) applyResponse(m *member) {
 // numbers, and may name a substitute for the ordered item.
 func (o *order) answeredBy(l *Line) []*orderLine {
 	no := cmp.Or(l.OrderLine, l.No)
-	if l.Status == documents.StatusAdded {
+	if l.Status == model.StatusAdded {
 		no = ""
 	}
 	found, _ := o.find(l, no)
-	if len(found) == 0 && l.Status != documents.StatusAdded {
+	if len(found) == 0 && l.Status != model.StatusAdded {
 		return o.byNo[trimZeros(l.OrderLine)]
 	}
 	return found

@@ -7,7 +7,7 @@ import (
 
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // This file handles the documents that cancel or deduct whole invoices, whatever their lines say.
@@ -48,7 +48,7 @@ func (x *invoiceIndex) citedInHeader(m *member) []*member {
 }
 
 // total returns the document's total with tax or, failing that, without.
-func (d *Document) total() documents.Number { return firstValid(d.GrossTotal, d.NetTotal) }
+func (d *Document) total() model.Number { return firstValid(d.GrossTotal, d.NetTotal) }
 
 // taxFactor returns the ratio of the totals with and without tax, or 1 if they give none. It is always positive.
 func (d *Document) taxFactor() decimal.Decimal {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // The last document is judged. The result has its warnings, and says whether the advices explain the other invoices.
@@ -39,7 +39,7 @@ func TestInvoicesAreAddedUpAgainstTheirAdvicesWithoutAnOrder(t *testing.T) {
 	} {
 		var advices, invoices []*chain.Document
 		for i, part := range strings.Split(docs, "|") {
-			if d := parse(t, i, part); d.Class == documents.ClassDespatch {
+			if d := parse(t, i, part); d.Class == model.ClassDespatch {
 				advices = append(advices, d)
 			} else {
 				invoices = append(invoices, d)

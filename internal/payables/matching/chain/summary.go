@@ -11,7 +11,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/shipment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Version is the Document.Version of new summaries. Version 2 lacks the seller and the allowances, version 1 also the
@@ -19,7 +18,7 @@ import (
 const Version = 3
 
 // Summarise returns the summary of d, as a live document, including the lines that d has. More can follow with Add.
-func Summarise(d *documents.Document) *Document {
+func Summarise(d *model.Document) *Document {
 	s := &Document{
 		Version: Version, ID: d.ID, State: Live, Class: d.Class, TypeCode: d.TypeCode, Number: d.Number, IssueDate: d.IssueDate,
 		Function: d.Function, Buyer: d.Buyer.ID, Supplier: d.Supplier.ID, Currency: d.Currency,
@@ -55,12 +54,12 @@ func Summarise(d *documents.Document) *Document {
 	return s
 }
 
-func (d *Document) describeChange(source *documents.Document) {
+func (d *Document) describeChange(source *model.Document) {
 	const change = "4" // UNTDID 1225
 	r := d.revision()
-	d.Change, d.Class, d.Function, d.Whole = d.Class, msgtype.Order, change, r == documents.RevisionReplace
-	if order := source.Detail.Order; r == documents.RevisionCancel || order != nil && order.Status == documents.StatusRejected {
-		d.Status = documents.StatusRejected
+	d.Change, d.Class, d.Function, d.Whole = d.Class, msgtype.Order, change, r == model.RevisionReplace
+	if order := source.Detail.Order; r == model.RevisionCancel || order != nil && order.Status == model.StatusRejected {
+		d.Status = model.StatusRejected
 	}
 	for _, r := range source.Detail.References {
 		if r.Role == orderChange {
@@ -69,29 +68,29 @@ func (d *Document) describeChange(source *documents.Document) {
 	}
 }
 
-func (d *Document) setTotals(t *documents.Totals) {
+func (d *Document) setTotals(t *model.Totals) {
 	gross := firstValid(t.TaxInclusive, t.Payable)
 	d.GrossTotal, d.NetTotal = abs(gross), abs(t.TaxExclusive)
 	if t.Prepaid.Sign() != 0 && t.Payable.Valid() {
 		if !t.TaxInclusive.Valid() {
-			d.GrossTotal = documents.NumberOf(d.GrossTotal.Decimal().Add(t.Prepaid.Decimal().Abs()))
+			d.GrossTotal = model.NumberOf(d.GrossTotal.Decimal().Add(t.Prepaid.Decimal().Abs()))
 		}
 		// Only the part that the amount due really omits has been deducted.
 		deducted := decimal.Min(t.Prepaid.Decimal().Abs(), d.GrossTotal.Decimal().Sub(t.Payable.Decimal()))
 		if deducted.IsPositive() && d.Effect == msgtype.Debit {
-			d.Prepaid = documents.NumberOf(deducted)
+			d.Prepaid = model.NumberOf(deducted)
 		}
 	}
 	if !d.NetTotal.Valid() && gross.Valid() && t.Tax.Valid() {
-		d.NetTotal = abs(documents.NumberOf(d.GrossTotal.Decimal().Sub(t.Tax.Decimal().Abs())))
+		d.NetTotal = abs(model.NumberOf(d.GrossTotal.Decimal().Sub(t.Tax.Decimal().Abs())))
 	}
 	d.NetTotal = firstValid(d.NetTotal, abs(t.Lines))
 }
 
 // setAdjustments sets the amounts that the lines do not show.
-func (d *Document) setAdjustments(source *documents.Document) {
+func (d *Document) setAdjustments(source *model.Document) {
 	t := &source.Totals
-	var list []documents.AllowanceCharge
+	var list []model.AllowanceCharge
 	if order := source.Detail.Order; order != nil {
 		list = order.AllowanceCharges
 		for _, tax := range slices.Concat(order.Taxes, order.DefaultTaxes) {
@@ -100,15 +99,15 @@ func (d *Document) setAdjustments(source *documents.Document) {
 	} else if invoice := source.Detail.Invoice; invoice != nil {
 		list = invoice.AllowanceCharges
 	}
-	listed := model.Adjust(list, t.Lines, documents.Number{})
+	listed := model.Adjust(list, t.Lines, model.Number{})
 	charges := abs(firstValid(t.Charges, listed.Charges))
 	allowances := firstValid(t.Allowances, model.Sub(listed.Charges, listed.Settled)).Decimal().Abs()
 	if d.Class != msgtype.Invoice {
 		d.Charges, d.Allowances = charges, allowances
 		for _, a := range list {
 			if !a.Amount.Valid() && !a.Basis.Valid() && !t.Lines.Valid() && !t.Charges.Valid() && !t.Allowances.Valid() {
-				d.Rate = d.Rate.Add(model.Adjust([]documents.AllowanceCharge{{Charge: a.Charge, Percent: a.Percent,
-					Settlement: a.Settlement}}, model.PerOne, documents.Number{}).Settled.Decimal())
+				d.Rate = d.Rate.Add(model.Adjust([]model.AllowanceCharge{{Charge: a.Charge, Percent: a.Percent,
+					Settlement: a.Settlement}}, model.PerOne, model.Number{}).Settled.Decimal())
 			}
 		}
 		return
@@ -126,15 +125,15 @@ func (d *Document) setAdjustments(source *documents.Document) {
 	}
 }
 
-func abs(n documents.Number) documents.Number {
+func abs(n model.Number) model.Number {
 	if n.Sign() >= 0 {
 		return n
 	}
-	return documents.NumberOf(n.Decimal().Abs())
+	return model.NumberOf(n.Decimal().Abs())
 }
 
 // releaseIn returns the release that the references name, or "" if they name none or several. Release 0 is the order.
-func releaseIn(references []documents.Reference) (release string) {
+func releaseIn(references []model.Reference) (release string) {
 	for _, r := range references {
 		if number := docnumber.Split(r.Number); r.Role == "order_release" && number != release {
 			if release != "" {
@@ -150,16 +149,16 @@ func releaseIn(references []documents.Reference) (release string) {
 const maxDeliveries = 200
 
 // deliveriesIn returns the despatch advices and delivery notes among references, or nil if there are too many to list.
-func deliveriesIn(references []documents.Reference) []string {
-	return numbersIn(references, func(r documents.Reference) bool { return r.Role == "despatch_advice" || shipment.IsNote(&r) })
+func deliveriesIn(references []model.Reference) []string {
+	return numbersIn(references, func(r model.Reference) bool { return r.Role == "despatch_advice" || shipment.IsNote(&r) })
 }
 
 // packingListsIn is like deliveriesIn, for the EDIFACT packing lists that stand for a missing delivery note.
-func packingListsIn(references []documents.Reference) []string {
-	return numbersIn(references, func(r documents.Reference) bool { return r.Role == "packing_list" })
+func packingListsIn(references []model.Reference) []string {
+	return numbersIn(references, func(r model.Reference) bool { return r.Role == "packing_list" })
 }
 
-func numbersIn(references []documents.Reference, wanted func(documents.Reference) bool) (list []string) {
+func numbersIn(references []model.Reference, wanted func(model.Reference) bool) (list []string) {
 	for _, r := range references {
 		if r.Number != "" && wanted(r) {
 			list = append(list, r.Number)
@@ -173,7 +172,7 @@ func numbersIn(references []documents.Reference, wanted func(documents.Reference
 
 // headerOrders returns the order numbers in the header. References with another qualifier than the main one, such as
 // the consumer's order in a drop shipment, are not orders of this buyer.
-func headerOrders(d *documents.Document) []string {
+func headerOrders(d *model.Document) []string {
 	if d.Class == msgtype.Order {
 		return []string{d.Number}
 	}
@@ -181,7 +180,7 @@ func headerOrders(d *documents.Document) []string {
 		return nil
 	}
 	orders, references := []string{d.OrderReference}, d.Detail.References
-	main := slices.IndexFunc(references, func(r documents.Reference) bool {
+	main := slices.IndexFunc(references, func(r model.Reference) bool {
 		return r.Role == "order" && r.Number == d.OrderReference
 	})
 	for _, r := range references {
@@ -194,7 +193,7 @@ func headerOrders(d *documents.Document) []string {
 }
 
 // cited returns the invoices among references or, if there are none, the despatch advices.
-func cited(references []documents.Reference, own string) (list []Reference) {
+func cited(references []model.Reference, own string) (list []Reference) {
 	for _, class := range []string{msgtype.Invoice, msgtype.Despatch} {
 		for _, role := range msgtype.ClassOf(class).Cites {
 			for _, r := range references {
@@ -211,7 +210,7 @@ func cited(references []documents.Reference, own string) (list []Reference) {
 }
 
 // Add appends the summaries of the document's next lines. It omits lines that neither order, ship nor bill goods.
-func (d *Document) Add(lines []documents.Line) {
+func (d *Document) Add(lines []model.Line) {
 	for i := range lines {
 		d.added++
 		l, detail := &lines[i], cmp.Or(lines[i].Detail, &noDetail)
@@ -249,10 +248,10 @@ func (d *Document) Add(lines []documents.Line) {
 			}
 		}
 		if l.NetAmount.Valid() && (s.Net == nil || len(detail.AllowanceCharges) > 0) && detail.NetAmountCurrency == s.Currency {
-			s.Amount = documents.NumberOf(l.NetAmount.Decimal().Abs())
+			s.Amount = model.NumberOf(l.NetAmount.Decimal().Abs())
 		}
 		if amount, charges := l.AdjustedAmount(); amount.Valid() && (s.Amount.Valid() || !l.NetAmount.Valid()) {
-			s.Amount, s.Charges = documents.NumberOf(amount.Decimal().Abs()), charges
+			s.Amount, s.Charges = model.NumberOf(amount.Decimal().Abs()), charges
 		}
 		if d.Class == msgtype.OrderResponse {
 			s.countParts(l)
@@ -278,14 +277,14 @@ func (d *Document) Add(lines []documents.Line) {
 }
 
 // actionOf returns the Status of a line of an order or an order change.
-func (d *Document) actionOf(detail *documents.LineDetail) string {
+func (d *Document) actionOf(detail *model.LineDetail) string {
 	switch action := detail.Action; { // UNTDID 1229
 	case action == "2":
-		return documents.StatusRejected
+		return model.StatusRejected
 	case d.Change == "", action == "", action == "3", action == "4", action == "11": // changed, no action, not amended
 		return detail.Status
 	case action == "1":
-		return documents.StatusAdded
+		return model.StatusAdded
 	}
 	return statusUnknown
 }
@@ -293,12 +292,12 @@ func (d *Document) actionOf(detail *documents.LineDetail) string {
 const maxDescription = 100 // bytes
 
 var (
-	noDetail documents.LineDetail
+	noDetail model.LineDetail
 	one      = decimal.NewFromInt(1)
 )
 
 // billsNothing reports whether an invoice line is for free goods, or lists a component of another line.
-func billsNothing(l *documents.Line) bool {
+func billsNothing(l *model.Line) bool {
 	if l.NetAmount.Sign() != 0 {
 		return false
 	}
@@ -306,7 +305,7 @@ func billsNothing(l *documents.Line) bool {
 		l.Price.Sign() == 0 && (l.Price.Valid() || l.NetAmount.Valid())
 }
 
-func quantitiesOf(l *documents.Line, class string) []Quantity {
+func quantitiesOf(l *model.Line, class string) []Quantity {
 	if !l.Quantity.Valid() {
 		return nil
 	}
@@ -338,7 +337,7 @@ func quantitiesOf(l *documents.Line, class string) []Quantity {
 	return list
 }
 
-func priceOf(price, basis documents.Number, unit string) *Price {
+func priceOf(price, basis model.Number, unit string) *Price {
 	if !price.Valid() {
 		return nil
 	}

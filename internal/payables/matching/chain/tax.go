@@ -3,13 +3,13 @@ package chain
 import (
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // maxTaxRate is the percentage that is allowed if the order states no tax. It is the highest VAT rate in the EU.
 var maxTaxRate = decimal.NewFromInt(27)
 
-func (d *Document) noteTaxRate(rate documents.Number) {
+func (d *Document) noteTaxRate(rate model.Number) {
 	if rate.Sign() > 0 {
 		d.TaxRate = decimal.Max(d.TaxRate, rate.Decimal())
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // orderChange is the class of mapped order changes. Their summaries have the class of an order; see Document.Change.
@@ -39,5 +39,5 @@ func (d *Document) isFinancialAdjustment() bool { return d.is(msgtype.Financial)
 func (d *Document) corrects() bool {
 	r := d.revision()
 	return d.Effect != msgtype.Credit &&
-		(r == documents.RevisionReplace || r == documents.RevisionCancel || d.is(msgtype.Corrective))
+		(r == model.RevisionReplace || r == model.RevisionCancel || d.is(msgtype.Corrective))
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // unit is a multiple of the base unit of a dimension. A unit that is not in the table, such as a carton, is a dimension
@@ -60,7 +59,7 @@ func (u unit) toBase(value decimal.Decimal) decimal.Decimal {
 }
 
 // number converts a quantity in base units to u.
-func (u unit) number(base decimal.Decimal) documents.Number {
+func (u unit) number(base decimal.Decimal) model.Number {
 	if u.size == 1 && isShort(base) {
 		return rounded(base)
 	}
@@ -68,11 +67,11 @@ func (u unit) number(base decimal.Decimal) documents.Number {
 }
 
 // rounded returns value with at most six decimal places and no trailing zeros.
-func rounded(value decimal.Decimal) documents.Number {
+func rounded(value decimal.Decimal) model.Number {
 	if isShort(value) {
 		return withPlaces(value, 0)
 	}
-	return documents.NumberOf(decimal.RequireFromString(value.Round(6).String()))
+	return model.NumberOf(decimal.RequireFromString(value.Round(6).String()))
 }
 
 // isShort reports whether value needs no rounding to six places, and fits an int64 with room to spare. Most values do, which
@@ -82,7 +81,7 @@ func isShort(value decimal.Decimal) bool {
 }
 
 // withPlaces returns a short value with the given number of decimal places, or more if it needs them.
-func withPlaces(value decimal.Decimal, places uint8) documents.Number {
+func withPlaces(value decimal.Decimal, places uint8) model.Number {
 	coefficient, scale := value.CoefficientInt64(), uint8(-value.Exponent())
 	for ; scale > places && coefficient%10 == 0; scale-- {
 		coefficient /= 10

@@ -7,7 +7,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // This file has the comparisons for an invoice whose order is not on record.
@@ -44,7 +44,7 @@ func whole(d *Document) *member {
 }
 
 // DeliveriesOf returns the despatch advices and delivery notes that a line cites.
-func DeliveriesOf(l *documents.Line) []string {
+func DeliveriesOf(l *model.Line) []string {
 	if l.Detail == nil {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // This file compares values where lines cannot be compared. A line whose item is known but whose unit does not convert
@@ -15,18 +15,18 @@ import (
 // order with its own amount, and the lines that could be compared count at the order's prices.
 
 // amount returns a value with two decimal places.
-func amount(value decimal.Decimal) documents.Number { return money(value.Round(2)) }
+func amount(value decimal.Decimal) model.Number { return money(value.Round(2)) }
 
 // value returns the document's total without tax or, failing that, with tax.
-func (d *Document) value() documents.Number { return firstValid(d.NetTotal, d.GrossTotal) }
+func (d *Document) value() model.Number { return firstValid(d.NetTotal, d.GrossTotal) }
 
-func firstValid(numbers ...documents.Number) documents.Number {
+func firstValid(numbers ...model.Number) model.Number {
 	for _, n := range numbers {
 		if n.Valid() {
 			return n
 		}
 	}
-	return documents.Number{}
+	return model.Number{}
 }
 
 // unitValue returns the price in l of one base unit of the order line o.

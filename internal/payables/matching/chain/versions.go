@@ -7,7 +7,7 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // revision describes the last change to an order line, so that responses to earlier versions can be recognised.
@@ -27,7 +27,7 @@ func (line *orderLine) revise(by *member, previousDate string, former ...decimal
 
 // replaces records the earlier versions of the order that are among others.
 func (o *order) replaces(head *member, others []*member) {
-	replaced, previousDate := head.revision() == documents.RevisionReplace, ""
+	replaced, previousDate := head.revision() == model.RevisionReplace, ""
 	former := map[*orderLine][]decimal.Decimal{}
 	for i, m := range others {
 		reissued := m.Digest != "" && m.Digest == head.Digest

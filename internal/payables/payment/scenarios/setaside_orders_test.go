@@ -10,11 +10,11 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/internal/doc/ledger"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/invoices"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/store/accounts"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
@@ -121,7 +121,7 @@ func TestTheStatusOfAnInvoiceSaysThatPaymentHasSetItAside(t *testing.T) {
 
 func TestAnOrderFromTheERPIsRecordedWithoutItsSetAsideInvoice(t *testing.T) {
 	r := setAsideWithOrder(t, badInvoice)
-	ten := documents.NumberOf(decimal.NewFromInt(10))
+	ten := model.NumberOf(decimal.NewFromInt(10))
 	purchase := chain.Purchase{Order: &ledger.Order{Number: "PO-1", Vendor: ledger.Vendor{Number: "7", TaxID: "9520001000034"},
 		Lines: []ledger.OrderLine{{ID: "17", Item: ledger.Item{GTIN: "9520000001018"}, Quantity: ten, Price: ten}}}}
 	if err := pgx.BeginFunc(t.Context(), r.Pool, func(tx pgx.Tx) error {

@@ -17,13 +17,15 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/internal/retention/inventory"
 	"github.com/edigw/edigw/internal/retention/purge"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/transport/httpin"
@@ -333,14 +335,14 @@ func (s *subject) send(text string) {
 }
 
 func (s *subject) receiveDead() {
-	s.gateway.Handlers = documents.Handlers()
+	s.gateway.Handlers = readers.Handlers()
 	for i := range s.gateway.Handlers {
-		s.gateway.Handlers[i].Map = func(*edi.Interchange, int, *edi.Body, *documents.Reading) (*documents.Document, []*edi.Error) {
+		s.gateway.Handlers[i].Map = func(*edi.Interchange, int, *edi.Body, *mapping.Reading) (*model.Document, []*edi.Error) {
 			panic("a faulty handler")
 		}
 	}
 	s.receive()
-	s.gateway.Handlers = documents.Handlers()
+	s.gateway.Handlers = readers.Handlers()
 }
 
 func (s *subject) replay() {

@@ -19,11 +19,11 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/server/partitions"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/partners"
@@ -50,7 +50,7 @@ func newRig(t *testing.T, location, retention string) *rig {
 	r := &rig{Clock: clock, t: t, store: &partners.Store{Pool: clock.Pool, Now: clock.Now, NewID: clock.NewID},
 		open: func(location string) (objects.Store, error) { return objects.Folder(location), nil }}
 	r.directory = &partners.Directory{Store: r.store}
-	r.gateway = &gateway.Gateway{Pool: r.Pool, Formats: formats.All(nil), Handlers: documents.Handlers(),
+	r.gateway = &gateway.Gateway{Pool: r.Pool, Formats: formats.All(nil), Handlers: readers.Handlers(),
 		Partner: r.directory.Partner, Senders: r.directory.BySender, Organisations: r.directory, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.directory.Counter()) }, Numbers: &journal.Numbers{Pool: r.Pool},
 		Now: clock.Now, NewID: clock.NewID, Log: slog.New(slog.DiscardHandler)}

@@ -16,7 +16,10 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/guideset"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/guide"
+	"github.com/edigw/edigw/internal/format/mapping"
+	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
 )
@@ -36,16 +39,16 @@ const (
 
 // MailDocument summarises a document of an email. The sender chose its values.
 type MailDocument struct {
-	Type        string           `json:"message_type"`
-	Number      string           `json:"number"`
-	IssueDate   string           `json:"issue_date,omitempty"`
-	Supplier    string           `json:"supplier,omitempty"`
-	Payee       string           `json:"payee,omitempty"`
-	Amount      documents.Number `json:"amount,omitzero"`
-	Currency    string           `json:"currency,omitempty"`
-	Accounts    []string         `json:"accounts,omitempty"`
-	SupplierFit string           `json:"supplier_fit,omitempty"`
-	AccountFit  string           `json:"account_fit,omitempty"`
+	Type        string       `json:"message_type"`
+	Number      string       `json:"number"`
+	IssueDate   string       `json:"issue_date,omitempty"`
+	Supplier    string       `json:"supplier,omitempty"`
+	Payee       string       `json:"payee,omitempty"`
+	Amount      model.Number `json:"amount,omitzero"`
+	Currency    string       `json:"currency,omitempty"`
+	Accounts    []string     `json:"accounts,omitempty"`
+	SupplierFit string       `json:"supplier_fit,omitempty"`
+	AccountFit  string       `json:"account_fit,omitempty"`
 }
 
 // Doubtful reports whether the document should be confirmed with the partner before it is assigned.
@@ -61,13 +64,13 @@ type Contents struct {
 	// MayHoldInvoice is false only if every message is known to be of another type.
 	MayHoldInvoice bool
 
-	invoices map[int]*documents.Document // by index in Documents
+	invoices map[int]*model.Document // by index in Documents
 }
 
 // Read returns the documents that the gateway would find in an email from a partner, which may be nil.
 func Read(g *gateway.Gateway, email []byte, p *partners.Partner) (_ *Contents, err error) {
-	c := &Contents{Documents: []MailDocument{}, invoices: map[int]*documents.Document{}}
-	reading, mapping := gateway.Reading{}, documents.Reading{CheckOnly: true}
+	c := &Contents{Documents: []MailDocument{}, invoices: map[int]*model.Document{}}
+	reading, mapping := gateway.Reading{}, mapping.Reading{CheckOnly: true}
 	if p != nil {
 		reading.Tolerance, reading.Guides, mapping.Roles = p.Policy.Reading, p.Policy.Guides, p.Policy.Roles
 		reading.UnreliableMessageReferences = p.Policy.MessageReference == "unreliable"
@@ -97,15 +100,15 @@ func Read(g *gateway.Gateway, email []byte, p *partners.Partner) (_ *Contents, e
 	return c, nil
 }
 
-func (c *Contents) add(ic *edi.Interchange, i int, b *edi.Body, guides *guideset.Set, mapping documents.Reading) {
+func (c *Contents) add(ic *edi.Interchange, i int, b *edi.Body, guides *guideset.Set, mapping mapping.Reading) {
 	t := ic.Messages[i].Type
 	c.MayHoldInvoice = c.MayHoldInvoice || t == nil
-	var d *documents.Document
-	for _, h := range documents.Handlers() {
+	var d *model.Document
+	for _, h := range readers.Handlers() {
 		if t == nil || t.Type != h.Type {
 			continue
 		}
-		c.MayHoldInvoice = c.MayHoldInvoice || h.Class == documents.ClassInvoice
+		c.MayHoldInvoice = c.MayHoldInvoice || h.Class == model.ClassInvoice
 		if len(c.Documents) < maxDocuments {
 			d, _ = guide.Map(guides, ic, i, b, mapping, h.Map) // the dry run reports the findings
 		}
@@ -120,7 +123,7 @@ func (c *Contents) add(ic *edi.Interchange, i int, b *edi.Body, guides *guideset
 	if slices.ContainsFunc(c.Documents, func(other MailDocument) bool { return reflect.DeepEqual(other, row) }) {
 		return // such as a PDF with its XML beside it
 	}
-	if d.Class == documents.ClassInvoice {
+	if d.Class == model.ClassInvoice {
 		d.Lines = nil
 		c.invoices[len(c.Documents)] = d
 	}
@@ -130,7 +133,7 @@ func (c *Contents) add(ic *edi.Interchange, i int, b *edi.Body, guides *guideset
 // Compare sets the fit of each invoice, from the partner's latest live invoices. If the partner has none, the supplier
 // is compared with the partner's name and identifiers. knownAccounts is payment.Store.KnownAccounts.
 func (c *Contents) Compare(ctx context.Context, store documents.Store, p *partners.Partner,
-	knownAccounts func(context.Context, *partners.Partner, *documents.Document) (bool, error),
+	knownAccounts func(context.Context, *partners.Partner, *model.Document) (bool, error),
 ) error {
 	if len(c.invoices) == 0 {
 		return nil
@@ -174,7 +177,7 @@ func (c *Contents) Compare(ctx context.Context, store documents.Store, p *partne
 }
 
 func earlierInvoices(ctx context.Context, store documents.Store, partner string) ([]*identity.Facts, error) {
-	page, err := store.List(ctx, documents.Filter{Partner: partner, Class: documents.ClassInvoice, Live: true, WithoutTests: true, Limit: maxHistory})
+	page, err := store.List(ctx, documents.Filter{Partner: partner, Class: model.ClassInvoice, Live: true, WithoutTests: true, Limit: maxHistory})
 	if err != nil {
 		return nil, err
 	}
