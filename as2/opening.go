@@ -266,7 +266,7 @@ func (o *opening) inner(content []byte) error {
 	return o.layer(&mimeentity.Entity{Raw: content, Body: content, Fields: []mimeentity.Field{{Name: "Content-Type", Value: "application/octet-stream"}}})
 }
 
-// mimeFault describes an error from package entity. It names the limit that was exceeded, if any, and otherwise uses
+// mimeFault describes an error from package mimeentity. It names the limit that was exceeded, if any, and otherwise uses
 // text.
 func mimeFault(err error, text string) error {
 	switch {

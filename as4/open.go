@@ -64,7 +64,7 @@ func (o *opened) close() {
 }
 
 // open reads and authenticates the envelope, then reads and verifies the attachments. The result is never nil. The
-// error is an *Error, a *notSOAP, an error of package wire, a *gateway.Paused, gateway.ErrBusy, gateway.ErrCrowded or
+// error is an *Error, a *notSOAP, an error of package httpbody, a *gateway.Paused, gateway.ErrBusy, gateway.ErrCrowded or
 // internal.
 func (h *Handler) open(w http.ResponseWriter, r *http.Request, client proxy.Client) (*opened, error) {
 	limits := h.Limits.withDefaults()

@@ -61,7 +61,7 @@ func Text(key string, args ...any) (string, error) {
 	return strings.NewReplacer(pairs...).Replace(text), nil
 }
 
-// Say is like Text, but ignores the error. A test of package console checks the keys.
+// Say is like Text, but ignores the error. A test of package web checks the keys.
 func Say(key string, args ...any) string {
 	text, _ := Text(key, args...)
 	return text

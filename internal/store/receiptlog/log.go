@@ -39,7 +39,7 @@ import (
 type Entry struct {
 	At           time.Time     `json:"at"` // database time
 	Delivery     uuid.UUID     `json:"delivery_id"`
-	Database     uuid.UUID     `json:"database"`   // database identity; see package node
+	Database     uuid.UUID     `json:"database"`   // database identity; see package detection
 	Partner      string        `json:"partner"`    // the sender
 	MessageID    string        `json:"message_id"` // transport key, interchange key or digest (prefixed with "sha256:"), in that order of preference
 	SHA256       Digest        `json:"payload_sha256"`

@@ -10,7 +10,7 @@ import (
 // documents has several records.
 type Submission struct {
 	At               time.Time `json:"at"`       // database time
-	Database         uuid.UUID `json:"database"` // database identity; see package node
+	Database         uuid.UUID `json:"database"` // database identity; see package detection
 	Partner          string    `json:"partner"`  // the recipient
 	Key              string    `json:"idempotency_key"`
 	Test             bool      `json:"test,omitempty"`
