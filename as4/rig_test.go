@@ -34,6 +34,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -135,7 +136,7 @@ func newRig(t *testing.T, settings string) *rig {
 	r.directory = &partners.Directory{Store: &partners.Store{Pool: r.pool}, Log: log}
 	later := &journal.Batch{Pool: r.pool, Log: log, Also: gateway.LastDeliveries}
 	r.gateway = &gateway.Gateway{
-		Pool: r.pool, Formats: []gateway.Format{edifactFormat}, Log: log,
+		Pool: r.pool, Formats: []codec.Format{edifactFormat}, Log: log,
 		Senders: r.directory.BySender, Organisations: r.directory, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.directory.Counter()) },
 		Numbers:        &journal.Numbers{Pool: r.pool}, Later: later, Now: func() time.Time { return time.Now().UTC() }, Wait: 20 * time.Second,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -45,14 +46,14 @@ func (r *rig) advices() (list []string) {
 			f = x12Format()
 		}
 		p := edi.Bytes([]byte(text))
-		ic, err := f.Split(p, 0, gateway.Reading{})
+		ic, err := f.Split(p, 0, codec.Reading{})
 		if err == nil {
-			err = f.Scan(p, ic, gateway.Reading{}, func(int, *edi.Body) error { return nil })
+			err = f.Scan(p, ic, codec.Reading{}, func(int, *edi.Body) error { return nil })
 		}
 		if err != nil || strings.TrimLeft(ic.ControlReference, "0") != reference || !strings.Contains(id, ic.Recipient.ID) {
 			r.t.Fatalf("%s on %s: %v\n%s", reference, id, err, text)
 		}
-		err = f.Answers(p, ic, gateway.Reading{}, func(a edi.Answer) error {
+		err = f.Answers(p, ic, codec.Reading{}, func(a edi.Answer) error {
 			line := a.Kind
 			for _, j := range a.Judgements {
 				line += " " + j.Acceptance.String()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
@@ -86,7 +87,7 @@ func (g *Gateway) SendAcknowledgement(ctx context.Context, l Letter, by Person) 
 	if err != nil {
 		return uuid.Nil, fmt.Errorf("read the stored %s: %w", stored.Type, err)
 	}
-	envelope, err := format.Split(text, 0, Reading{Undigested: true})
+	envelope, err := format.Split(text, 0, codec.Reading{Undigested: true})
 	if err != nil {
 		return uuid.Nil, fmt.Errorf("read the stored %s: %w", stored.Type, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
@@ -50,7 +51,7 @@ func (d *Delivery) acknowledgeBy(p *part) string {
 // acknowledgementEvent returns the outbox event that sends f on a route whose channel is one of
 // outbox.AcknowledgementTargets.
 func (g *Gateway) acknowledgementEvent(p *part, now time.Time, route partners.Route, reference string, f *FunctionalAcknowledgement) outbox.Event {
-	group, message, groups := p.format.numbersIn(f)
+	group, message, groups := numbersOfSent(p.format, f)
 	named, rejected := f.namedGroups()
 	id, by := g.NewID(), route.Channel
 	body := outbox.AcknowledgementBody{Type: f.Type, Syntax: p.ic.Syntax, Reference: reference, MessageID: p.key.ID, Content: f.Content, Base64: f.Base64}
@@ -66,12 +67,12 @@ func (g *Gateway) acknowledgementEvent(p *part, now time.Time, route partners.Ro
 			Group: group, Number: message, Groups: groups, Subjects: acknowledgedSubjects(p.ic), Names: named, Rejects: rejected}}
 }
 
-// numbersIn parses an outbound acknowledgement and returns the numbers by which a reply can refer to it: those of its
-// first group and message, and all its groups. They are empty for a TA1, or if parsing fails; replies are then matched
+// numbersOfSent parses an outbound acknowledgement and returns the numbers by which a reply can refer to it: those of
+// its first group and message, and all its groups. They are empty for a TA1, or if parsing fails; replies are then matched
 // by control reference alone.
-func (f *Format) numbersIn(sent *FunctionalAcknowledgement) (group, message string, groups []outbox.SentGroup) {
+func numbersOfSent(f *codec.Format, sent *FunctionalAcknowledgement) (group, message string, groups []outbox.SentGroup) {
 	text := edi.Bytes(sent.bytes())
-	read := Reading{Undigested: true}
+	read := codec.Reading{Undigested: true}
 	ic, err := f.Split(text, 0, read)
 	if err == nil {
 		err = f.Scan(text, ic, read, func(int, *edi.Body) error { return nil })

@@ -7,19 +7,13 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/partners"
 )
 
-// Extent describes the size of an interchange before it is parsed. In XML, an element counts as a segment.
-type Extent struct {
-	Segments        int64
-	MessageSegments int64 // of the message with the most segments
-	MessageBytes    int64 // of the longest message
-}
-
 // StreamedMemory estimates the bytes needed to map the messages of ic one at a time. e must be the extent of ic.
-func (e Extent) StreamedMemory(ic *edi.Interchange) int64 {
+func StreamedMemory(e codec.Extent, ic *edi.Interchange) int64 {
 	if ic.Syntax == edi.SyntaxXML {
 		e.MessageBytes = min(e.MessageBytes, maxXMLText)
 	}
@@ -65,8 +59,10 @@ func (in *deliveryState) measure(parts []*part) error {
 		if p.ic.Syntax == edi.SyntaxXML {
 			e.MessageBytes = min(e.MessageBytes, maxXMLText)
 		}
-		p.measured, in.extent = true, Extent{in.extent.Segments + e.Segments,
-			max(in.extent.MessageSegments, e.MessageSegments), max(in.extent.MessageBytes, e.MessageBytes)}
+		p.measured = true
+		in.extent.Segments += e.Segments
+		in.extent.MessageSegments = max(in.extent.MessageSegments, e.MessageSegments)
+		in.extent.MessageBytes = max(in.extent.MessageBytes, e.MessageBytes)
 	}
 	return nil
 }
@@ -176,7 +172,7 @@ func (g *Gateway) scanStored(ctx context.Context, p *part, visit func(int, *edi.
 		if err != nil {
 			return err
 		}
-		release, err := g.ReserveRead(ctx, extent.StreamedMemory(p.ic), mode == admission.BackgroundRead)
+		release, err := g.ReserveRead(ctx, StreamedMemory(extent, p.ic), mode == admission.BackgroundRead)
 		if err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/partners"
 )
@@ -96,11 +97,11 @@ func TestMemoryReservations(t *testing.T) {
 	t.Run("short segments count by their number", func(t *testing.T) {
 		g := withMemory(96 * mib)
 		in, parts := deliveryOfSize("acme", 2*mib)
-		in.extent = Extent{Segments: 300_000, MessageSegments: 300_000, MessageBytes: 2 * mib}
+		in.extent = codec.Extent{Segments: 300_000, MessageSegments: 300_000, MessageBytes: 2 * mib}
 		if n := g.estimateMemory(in, parts); n < 150*mib || !g.retains(in) {
 			t.Errorf("one message: %d MiB, retained: %t", n/mib, g.retains(in))
 		}
-		if in.extent = (Extent{Segments: 500_000, MessageSegments: 100_000, MessageBytes: mib}); g.retains(in) {
+		if in.extent = (codec.Extent{Segments: 500_000, MessageSegments: 100_000, MessageBytes: mib}); g.retains(in) {
 			t.Error("the documents of five such messages are retained together")
 		}
 	})
@@ -214,11 +215,11 @@ func TestOneLargeMessageIsMappedOnce(t *testing.T) {
 	const size = 10 << 20
 	g := &Gateway{}
 	in, parts := deliveryOfSize("acme", size)
-	in.extent = Extent{Segments: 400_000, MessageSegments: 280_000, MessageBytes: 7 << 20}
+	in.extent = codec.Extent{Segments: 400_000, MessageSegments: 280_000, MessageBytes: 7 << 20}
 	if g.retains(in) {
 		t.Error("3 MiB of further messages are retained beside the large one")
 	}
-	in.extent = Extent{Segments: 400_000, MessageSegments: 399_999, MessageBytes: size - 70}
+	in.extent = codec.Extent{Segments: 400_000, MessageSegments: 399_999, MessageBytes: size - 70}
 	if !g.retains(in) {
 		t.Error("a lone message is mapped twice")
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -47,7 +48,7 @@ func sizeOfFindings(byMessage map[int][]*edi.Error) (size int) {
 
 // outline is the result of scanning a stored interchange. It has the byte range of each message.
 type outline struct {
-	format *Format
+	format *codec.Format
 	ic     *edi.Interchange
 }
 
@@ -58,7 +59,7 @@ type outlineKey struct {
 	charset  string
 }
 
-func outlineKeyOf(v *dedup.Variant, owner *partners.Partner, read Reading) outlineKey {
+func outlineKeyOf(v *dedup.Variant, owner *partners.Partner, read codec.Reading) outlineKey {
 	return outlineKey{v.SHA256, owner, owner.Revision, read.TransportCharset}
 }
 

@@ -13,9 +13,6 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/doc/guideset"
-	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/recorded"
 	"github.com/edigw/edigw/internal/protocol/header"
@@ -322,61 +319,3 @@ func (r *Rejection) Error() string { return fmt.Sprintf("%s: %s", r.Reason, r.De
 // ErrBusy means that the delivery timed out while waiting for another copy of the message to be processed. The
 // transport asks the partner to retry (409 or 503).
 var ErrBusy = errors.New("the first copy of this message is still being processed")
-
-// Format provides the operations for one EDI syntax. The gateway has no built-in syntax; see Gateway.Formats.
-type Format struct {
-	Name string
-	// Leads reports whether head begins with this syntax's first service segment.
-	Leads func(head []byte) bool
-	// Supports reports whether a whole file that Leads recognises is a document of this format rather than an unrelated
-	// attachment. It is nil if Leads decides that.
-	Supports func(file []byte) bool
-	// Accepts is set only for the format of unparsed files, whose Leads recognises nothing. If a payload has no interchange,
-	// Accepts gets the findings that explain why, and reports whether the bytes from the offset to the end of p are such a
-	// file rather than a damaged document.
-	Accepts func(p *edi.Payload, from int64, findings []*edi.Error) (bool, error)
-	// Split reads the envelope of the interchange that starts at the given offset, and determines its length and
-	// payload digest without parsing its messages. An *edi.Error means that the envelope is unreadable; the returned
-	// interchange then identifies the bytes to skip.
-	Split func(p *edi.Payload, from int64, o Reading) (*edi.Interchange, error)
-	// Recipients returns the addresses by which an interchange names its recipient, the most reliable first. It is nil if
-	// the envelope has the only one.
-	Recipients func(p *edi.Payload, ic *edi.Interchange) ([]edi.Party, error)
-	// Measure estimates the size of an interchange that Split found, without parsing it. If it is nil, the memory for
-	// the interchange is estimated from its length alone.
-	Measure func(p *edi.Payload, ic *edi.Interchange) (Extent, error)
-	// Scan parses the whole interchange, fills in its messages, content digest and errors, and calls visit for each
-	// message.
-	Scan func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(i int, b *edi.Body) error) error
-	// Again returns a function that parses individual messages of a scanned interchange a second time.
-	Again func(p *edi.Payload, ic *edi.Interchange, o Reading) func(i int) (*edi.Body, error)
-	// Nest sets Detail.Tree of d, the generic document of message i, if there is a table for its type. It may be nil.
-	Nest func(ic *edi.Interchange, i int, b *edi.Body, o Reading, d *model.Document) error
-	// MapGuided maps message i with read, and applies the partner's guide for its type. If it is nil, a message that
-	// has a guide cannot be processed.
-	MapGuided func(guides *guideset.Set, ic *edi.Interchange, i int, b *edi.Body, by mapping.Reading,
-		read func(*edi.Interchange, int, *edi.Body, *mapping.Reading) (*model.Document, []*edi.Error)) (*model.Document, []*edi.Error)
-	// Charset returns the character set in which the values of an interchange are read. UTF-16 text is converted to
-	// that character set, or to UTF-8 if Charset is nil.
-	Charset func(ic *edi.Interchange, o Reading) edi.Charset
-	// Acknowledge returns the type and content of the functional acknowledgement. The content is nil if the syntax has
-	// nothing to report. An *edi.Error with the code edi.CodeNoAcknowledgement does not fail the delivery.
-	Acknowledge func(ic *edi.Interchange, a edi.Acknowledgement) (kind string, content []byte, err error)
-	// Advise returns the type and content of an application advice (APERAK or 824). The content is nil if the advice
-	// has nothing to refer to. If Advise itself is nil, no application advice is sent.
-	Advise func(ic *edi.Interchange, a edi.Advice) (kind string, content []byte, err error)
-	// Answers calls visit for each acknowledgement in a scanned interchange that is a response to something the gateway
-	// sent: CONTRL or APERAK in EDIFACT, and TA1, 997, 999 or 824 in X12. It reads nothing if there are no such
-	// acknowledgements. Answers may be nil.
-	Answers func(p *edi.Payload, ic *edi.Interchange, o Reading, visit func(edi.Answer) error) error
-	// NeverAcknowledged lists the message types that are acknowledgements themselves.
-	NeverAcknowledged []string
-}
-
-// Reading holds the partner settings that affect parsing.
-type Reading struct {
-	edi.Tolerance
-	UnreliableMessageReferences bool
-	Undigested                  bool          // skip computing digests, for callers that only validate
-	Guides                      *guideset.Set // their structure tables replace the others
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
@@ -153,7 +154,7 @@ func (g *Gateway) scanVariant(ctx context.Context, partner string, owner *partne
 		payload = decoded.Payload
 	}
 	messages := 0
-	err = Walk(payload, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = Walk(payload, g.Formats, read, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			scan.skipped = true
 			return nil

@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/segments"
 )
 
@@ -42,7 +43,7 @@ func (g *Gateway) numberFormerX12(d *model.Document) (key [32]byte, ok bool) {
 	if err != nil {
 		return key, false
 	}
-	reading := Reading{Undigested: true}
+	reading := codec.Reading{Undigested: true}
 	ic, err := format.Split(payload, 0, reading)
 	if err != nil {
 		return key, false

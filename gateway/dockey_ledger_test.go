@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/posting/postingtest"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -66,16 +67,16 @@ func (l *ledger) receive(partner, text string) (last postingtest.Outcome) {
 	l.t.Helper()
 	all := formats.All(nil)
 	for text != "" {
-		n := slices.IndexFunc(all, func(f gateway.Format) bool { return f.Leads([]byte(text)) })
+		n := slices.IndexFunc(all, func(f codec.Format) bool { return f.Leads([]byte(text)) })
 		if n < 0 {
 			l.t.Fatalf("unknown format: %s", text)
 		}
 		payload := edi.Bytes([]byte(text))
-		ic, err := all[n].Split(payload, 0, gateway.Reading{})
+		ic, err := all[n].Split(payload, 0, codec.Reading{})
 		if err != nil {
 			l.t.Fatal(err)
 		}
-		err = all[n].Scan(payload, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
+		err = all[n].Scan(payload, ic, codec.Reading{}, func(i int, b *edi.Body) error {
 			d, findings := readers.Map(ic, i, b, &mapping.Reading{})
 			if d == nil || edi.Worst(findings) >= edi.SeverityError {
 				l.t.Fatalf("message %d is rejected: %v", i+1, findings)

@@ -3,7 +3,7 @@
 // A transport authenticates a request, buffers it in a [Spool] and calls [Gateway.Receive]. Receive splits the payload
 // into interchanges, looks up their keys, validates and maps the messages, classifies each interchange by the outcome
 // table, and commits documents, journal rows and the response in one transaction. The transport then sends the
-// [Receipt]. The package has no HTTP code, and each EDI syntax is supplied as a [Format].
+// [Receipt]. The package has no HTTP code, and each EDI syntax is supplied as a [codec.Format].
 //
 // File names follow the stages of a delivery:
 //
@@ -35,6 +35,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/platform/lru"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -65,7 +66,7 @@ type Gateway struct {
 	// Pool's sessions must have synchronous_commit on, and client_min_messages no higher than warning.
 	Pool     *pgxpool.Pool
 	Notices  *Notices // collects warnings on Pool's connections; may be nil unless replication is synchronous
-	Formats  []Format
+	Formats  []codec.Format
 	Handlers []mapping.Handler
 	Log      *slog.Logger
 

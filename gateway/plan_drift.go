@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/difference"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/inbound/keyreuse"
 	"github.com/edigw/edigw/internal/store/journal"
 )
@@ -139,7 +140,7 @@ func (g *Gateway) compareBytes(before []byte, sha [32]byte, p *part) (*compariso
 }
 
 // parseForComparison parses one side of a comparison, and adds its messages to held unless that is nil.
-func (g *Gateway) parseForComparison(p *edi.Payload, o Reading, other *compare.Interchange, held *keyreuse.Documents,
+func (g *Gateway) parseForComparison(p *edi.Payload, o codec.Reading, other *compare.Interchange, held *keyreuse.Documents,
 ) (*compare.Interchange, error) {
 	f, err := formatAt(p, g.Formats, 0)
 	if err != nil {

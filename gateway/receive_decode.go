@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/unwrap"
 )
 
@@ -17,8 +18,8 @@ type Unwrapped struct {
 	Payload *edi.Payload // the text that the offsets of interchanges refer to
 
 	text    *unwrap.Text // nil if nothing was wrapped
-	formats []Format
-	read    Reading
+	formats []codec.Format
+	read    codec.Reading
 	spool   *Spool
 	spooled []*Spooled
 
@@ -27,18 +28,18 @@ type Unwrapped struct {
 
 // Unwrap returns the text that Receive would read from p. The caller must close the result. Unwrap returns an
 // *edi.Error if an encoding is damaged or expands beyond the size limit.
-func Unwrap(p *edi.Payload, formats []Format, o Reading) (*Unwrapped, error) {
+func Unwrap(p *edi.Payload, formats []codec.Format, o codec.Reading) (*Unwrapped, error) {
 	return unwrapWith(&Spool{}, p, formats, o)
 }
 
 // Unwrap is the function Unwrap with the gateway's formats and spool.
-func (g *Gateway) Unwrap(p *edi.Payload, o Reading) (*Unwrapped, error) {
+func (g *Gateway) Unwrap(p *edi.Payload, o codec.Reading) (*Unwrapped, error) {
 	return unwrapWith(cmp.Or(g.Spool, &Spool{Dir: g.SpoolDir}), p, g.Formats, o)
 }
 
-func unwrapWith(spool *Spool, p *edi.Payload, formats []Format, o Reading) (*Unwrapped, error) {
+func unwrapWith(spool *Spool, p *edi.Payload, formats []codec.Format, o codec.Reading) (*Unwrapped, error) {
 	u := &Unwrapped{Payload: p, formats: formats, read: o, spool: spool}
-	if err := u.unwrap(nil, unwrap.Options{}, func(*edi.Interchange) Reading { return o }); err != nil {
+	if err := u.unwrap(nil, unwrap.Options{}, func(*edi.Interchange) codec.Reading { return o }); err != nil {
 		return nil, err
 	}
 	return u, nil
@@ -46,7 +47,7 @@ func unwrapWith(spool *Spool, p *edi.Payload, formats []Format, o Reading) (*Unw
 
 // Decode is Unwrap for a caller that passes the text to the function Walk. It returns nil if p needs no decoding.
 // The result does not record where one embedded file ends and the next begins, so prefer Unwrap.
-func Decode(p *edi.Payload, formats []Format, o Reading) (*Spooled, error) {
+func Decode(p *edi.Payload, formats []codec.Format, o codec.Reading) (*Spooled, error) {
 	u, err := Unwrap(p, formats, o)
 	if err != nil || u.text == nil {
 		return nil, err
@@ -62,7 +63,7 @@ func Decode(p *edi.Payload, formats []Format, o Reading) (*Spooled, error) {
 
 // unwrap replaces u.Payload, whose MIME parts end at the given offsets, by its unwrapped text. readAs returns the
 // settings of an interchange's sender. After an error, u need not be closed.
-func (u *Unwrapped) unwrap(ends []int64, o unwrap.Options, readAs func(*edi.Interchange) Reading) (err error) {
+func (u *Unwrapped) unwrap(ends []int64, o unwrap.Options, readAs func(*edi.Interchange) codec.Reading) (err error) {
 	o.Split, o.Spool = u.split, u.take
 	o.Charset = func(head []byte) edi.Charset { return u.charset(head, readAs) }
 	if u.text, err = unwrap.Unwrap(u.Payload, ends, o); err != nil {
@@ -78,7 +79,7 @@ func (u *Unwrapped) unwrap(ends []int64, o unwrap.Options, readAs func(*edi.Inte
 func (u *Unwrapped) split(p *edi.Payload, from int64, do func(*edi.Interchange, *edi.Error) error) error {
 	o := u.read
 	o.Undigested = true
-	err := walkParts(p, from, nil, u.formats, o, func(_ *Format, ic *edi.Interchange, fault *edi.Error) error { return do(ic, fault) })
+	err := walkParts(p, from, nil, u.formats, o, func(_ *codec.Format, ic *edi.Interchange, fault *edi.Error) error { return do(ic, fault) })
 	if errors.Is(err, ErrTooMany) { // reported when the text is read
 		return nil
 	}
@@ -96,7 +97,7 @@ func (u *Unwrapped) take(r io.Reader, limit int64) (*edi.Payload, error) {
 }
 
 // charset returns the character set in which the interchange that starts with head will be read.
-func (u *Unwrapped) charset(head []byte, readAs func(*edi.Interchange) Reading) edi.Charset {
+func (u *Unwrapped) charset(head []byte, readAs func(*edi.Interchange) codec.Reading) edi.Charset {
 	p := edi.Bytes(head)
 	if f, err := formatAt(p, u.formats, 0); err == nil && f.Charset != nil {
 		// A faulty header is reported when the decoded text is read.
@@ -119,12 +120,12 @@ func (u *Unwrapped) Close() (err error) {
 
 // Walk is the function Walk for the unwrapped text. After the interchanges, it passes each container that yielded no
 // document to do, with the reason as the fault.
-func (u *Unwrapped) Walk(do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
+func (u *Unwrapped) Walk(do func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error) error {
 	if u.text == nil {
 		return Walk(u.Payload, u.formats, u.read, do)
 	}
 	var some, bare bool // there is an interchange; there is one that did not come from a PDF
-	err := walkParts(u.Payload, u.text.Start, u.ends(), u.formats, u.read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+	err := walkParts(u.Payload, u.text.Start, u.ends(), u.formats, u.read, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		switch source := u.sourceOf(ic); {
 		case fault == nil || !fault.Outside():
 			some, bare = true, bare || source == nil
@@ -196,10 +197,10 @@ func (g *Gateway) findParts(in *deliveryState) (stray []*edi.Error, err error) {
 }
 
 // collectParts empties in.parts, and returns a function for Walk that fills it and stray.
-func (in *deliveryState) collectParts(stray *[]*edi.Error) func(*Format, *edi.Interchange, *edi.Error) error {
+func (in *deliveryState) collectParts(stray *[]*edi.Error) func(*codec.Format, *edi.Interchange, *edi.Error) error {
 	in.parts, in.unread = nil, nil
 	read := readingOf(in.Partner)
-	return func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+	return func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil && fault.Severity < edi.SeverityError {
 			*stray = append(*stray, fault)
 			in.noteUnread(ic, fault)
@@ -218,7 +219,7 @@ func (g *Gateway) findUnwrappedParts(in *deliveryState) (stray []*edi.Error, err
 		estimate: received.Size() + freeBuffer}
 	acceptsFiles := len(in.Parts) == 0 && slices.Contains(in.Partner.Types, msgtype.File) // another part could be a document
 	err = u.unwrap(in.Parts, unwrap.Options{MaxBody: in.MaxBody, KeepReceived: true, AcceptsFiles: acceptsFiles},
-		func(ic *edi.Interchange) Reading {
+		func(ic *edi.Interchange) codec.Reading {
 			return readingOf(cmp.Or(g.interchangeOwner(in.Partner, ic, g.recipientAmong(ic, ic.Recipient)), in.Partner))
 		})
 	if fault := edi.AsError(err); fault != nil {

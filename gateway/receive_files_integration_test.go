@@ -17,6 +17,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
@@ -94,12 +95,12 @@ func TestArchivesPastTheLimitsAreRefusedInLittleMemory(t *testing.T) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		start := time.Now()
-		text, err := gateway.Unwrap(payload, formats.All(nil), gateway.Reading{})
+		text, err := gateway.Unwrap(payload, formats.All(nil), codec.Reading{})
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
 		var codes []string
-		err = text.Walk(func(_ *gateway.Format, _ *edi.Interchange, fault *edi.Error) error {
+		err = text.Walk(func(_ *codec.Format, _ *edi.Interchange, fault *edi.Error) error {
 			codes = append(codes, "document")
 			if fault != nil {
 				codes[len(codes)-1] = fault.Code

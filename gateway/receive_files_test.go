@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
@@ -171,7 +172,7 @@ func FuzzContainers(f *testing.F) {
 		if _, _, err := unwrap.IsCompleteContainer(edi.Bytes(data)); err != nil {
 			t.Fatal(err)
 		}
-		text, err := gateway.Unwrap(edi.Bytes(data), all, gateway.Reading{})
+		text, err := gateway.Unwrap(edi.Bytes(data), all, codec.Reading{})
 		if edi.AsError(err) != nil {
 			return
 		} else if err != nil {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
@@ -329,7 +330,7 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		edi.MayHoldInterchange(data)
 		p := edi.Bytes(data)
-		decoded, err := gateway.Decode(p, all, gateway.Reading{})
+		decoded, err := gateway.Decode(p, all, codec.Reading{})
 		if err != nil && edi.AsError(err) == nil {
 			t.Fatal(err)
 		}
@@ -338,14 +339,14 @@ func FuzzDecode(f *testing.F) {
 			p = decoded.Payload
 		}
 		end := int64(0)
-		err = gateway.Walk(p, all, gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+		err = gateway.Walk(p, all, codec.Reading{}, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 			if gap, err := p.Slice(end, ic.Offset-end); err != nil || len(edi.SkipLead(gap)) > 0 {
 				t.Fatalf("bytes %d to %d were skipped: %q, %v", end, ic.Offset, gap, err)
 			}
 			if end = ic.Offset + ic.Length; fault != nil {
 				return nil
 			}
-			if err := f.Scan(p, ic, gateway.Reading{}, func(int, *edi.Body) error { return nil }); err != nil || edi.Worst(ic.Errors) == edi.SeverityError {
+			if err := f.Scan(p, ic, codec.Reading{}, func(int, *edi.Body) error { return nil }); err != nil || edi.Worst(ic.Errors) == edi.SeverityError {
 				return err
 			}
 			// A stored interchange is read again from its own bytes alone.
@@ -353,7 +354,7 @@ func FuzzDecode(f *testing.F) {
 			if err != nil {
 				return err
 			}
-			again, err := f.Split(edi.Bytes(own), 0, gateway.Reading{})
+			again, err := f.Split(edi.Bytes(own), 0, codec.Reading{})
 			if err != nil || again.PayloadSHA256 != ic.PayloadSHA256 || again.Wrap != ic.Wrap {
 				t.Fatalf("%q is read differently on its own: %+v, %v", own, again, err)
 			}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit"
@@ -206,7 +207,7 @@ func TestStoredPDFIsProcessedLater(t *testing.T) {
 func TestPDFThatWasRejectedAsUnreadableCanBeSentAgain(t *testing.T) {
 	t.Parallel()
 	r := newFormatsRig(t)
-	r.Formats = []gateway.Format{formats.EDIFACT(nil)} // test/compat uses a released binary instead
+	r.Formats = []codec.Format{formats.EDIFACT(nil)} // test/compat uses a released binary instead
 	payloads := map[string]string{"": hybrid("", ciiInvoice("P-1")), "a": hybrid("", ciiInvoice("P-2"))}
 	r.expectXML("acme", "", payloads[""], gateway.ToldUnreadable, 0)
 	stored := r.expectXML("acme", "a", payloads["a"], gateway.ToldUnreadable, 0).Rendered.Body

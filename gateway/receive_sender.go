@@ -6,6 +6,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -107,7 +108,7 @@ func (g *Gateway) SendersOf(ic *edi.Interchange) []*partners.Partner {
 
 // OwnerOf returns the partner that the sender and recipient of an interchange in payload select, or nil, and whether one of
 // several organisations has the recipient. It matches addresses as Receive does, for channels that have no authenticated partner.
-func (g *Gateway) OwnerOf(f *Format, payload *edi.Payload, ic *edi.Interchange) (owner *partners.Partner, addressed bool, err error) {
+func (g *Gateway) OwnerOf(f *codec.Format, payload *edi.Payload, ic *edi.Interchange) (owner *partners.Partner, addressed bool, err error) {
 	p := &part{payload: payload, format: f, ic: ic}
 	if err := g.findRecipients(p); err != nil {
 		return nil, false, err

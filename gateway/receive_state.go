@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
@@ -53,7 +54,7 @@ type deliveryState struct {
 
 	waitBudget *time.Duration         // remaining time to wait for local resources; nil unless mode.isLimited
 	memory     *admission.Reservation // nil until the delivery is prepared
-	extent     Extent                 // of the measured parts together
+	extent     codec.Extent           // of the measured parts together
 
 	keys             map[dedup.Ref]*dedup.Key // read without locks during lookup, and again under lock
 	alerts           map[dedup.Ref][]*dedup.Alert
@@ -77,8 +78,8 @@ type deliveryState struct {
 // part is one interchange of a delivery, or a range of bytes that should have been one.
 type part struct {
 	payload *edi.Payload
-	format  *Format
-	read    Reading
+	format  *codec.Format
+	read    codec.Reading
 	ic      *edi.Interchange
 	fault   *edi.Error        // why the envelope cannot be read
 	owner   *partners.Partner // owner of the sender address; the transport partner if there is no key
@@ -366,8 +367,8 @@ func (p *part) earlierKeys(now time.Time) []dedup.Ref {
 	return p.inStageOf(append(refs, p.importedFileKeys()...))
 }
 
-func readingOf(p *partners.Partner) Reading {
-	return Reading{Tolerance: p.Policy.Reading, UnreliableMessageReferences: p.Policy.MessageReference == "unreliable",
+func readingOf(p *partners.Partner) codec.Reading {
+	return codec.Reading{Tolerance: p.Policy.Reading, UnreliableMessageReferences: p.Policy.MessageReference == "unreliable",
 		Guides: p.Policy.Guides}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 )
 
 // An unparsed file is an interchange with one message. Its key combines its digest with the transport ID, so the
@@ -73,7 +74,7 @@ func (in *deliveryState) revertTo(received *Delivery) {
 }
 
 // splitFiles returns the MIME parts of d as files of format f, or nil unless f accepts them all.
-func splitFiles(f *Format, d *Delivery, findings []*edi.Error) (files []*part, err error) {
+func splitFiles(f *codec.Format, d *Delivery, findings []*edi.Error) (files []*part, err error) {
 	var from int64
 	for i, end := range append(slices.Clip(d.Parts), d.Payload.Size()) {
 		if end == from {
@@ -83,7 +84,7 @@ func splitFiles(f *Format, d *Delivery, findings []*edi.Error) (files []*part, e
 		if accepted, err := f.Accepts(file, from, findings); !accepted || err != nil {
 			return nil, err
 		}
-		ic, err := f.Split(file, from, Reading{})
+		ic, err := f.Split(file, from, codec.Reading{})
 		if err != nil {
 			return nil, err
 		}
@@ -115,7 +116,7 @@ func (d *Delivery) partName(i int) string {
 }
 
 // unparsedFormat returns the format of unparsed files, or nil if the gateway has none.
-func (g *Gateway) unparsedFormat() *Format {
+func (g *Gateway) unparsedFormat() *codec.Format {
 	for i := range g.Formats {
 		if g.Formats[i].Accepts != nil {
 			return &g.Formats[i]
@@ -125,7 +126,7 @@ func (g *Gateway) unparsedFormat() *Format {
 }
 
 // storedFormat returns the format of the interchange that is stored under a key. Only the key identifies an unparsed file.
-func (g *Gateway) storedFormat(key string, payload *edi.Payload) (*Format, error) {
+func (g *Gateway) storedFormat(key string, payload *edi.Payload) (*codec.Format, error) {
 	if !dedup.IsFileKey(key) {
 		return formatAt(payload, g.Formats, 0)
 	}

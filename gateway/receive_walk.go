@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/format/codec"
 )
 
 // maxInterchanges limits the interchanges of one payload. Each needs a key, a lock and an entry in
@@ -22,13 +23,13 @@ var ErrTooMany = errors.New("too many interchanges")
 //
 // An error from do ends the walk and is returned unchanged. Any other error except ErrTooMany means that p could not
 // be read. Walk does not open encodings or containers; see Unwrap.
-func Walk(p *edi.Payload, formats []Format, o Reading, do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
+func Walk(p *edi.Payload, formats []codec.Format, o codec.Reading, do func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error) error {
 	return walkParts(p, 0, nil, formats, o, do)
 }
 
 // walkParts is Walk from offset from on, for a payload whose MIME parts end at the given offsets.
 // No interchange extends across the end of a part.
-func walkParts(p *edi.Payload, from int64, ends []int64, formats []Format, o Reading, do func(f *Format, ic *edi.Interchange, fault *edi.Error) error) error {
+func walkParts(p *edi.Payload, from int64, ends []int64, formats []codec.Format, o codec.Reading, do func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error) error {
 	count, first := 0, true
 	walkPart := func(part *edi.Payload) error {
 		for from < part.Size() {
@@ -72,7 +73,7 @@ func walkParts(p *edi.Payload, from int64, ends []int64, formats []Format, o Rea
 }
 
 // surroundingSeverity returns the severity of harmless bytes beside an interchange.
-func surroundingSeverity(e *edi.Error, o Reading) edi.Severity {
+func surroundingSeverity(e *edi.Error, o codec.Reading) edi.Severity {
 	switch {
 	case e.Code == edi.CodeEndMark:
 		return edi.SeverityNote
@@ -91,7 +92,7 @@ func TooMany() *edi.Error {
 
 // formatAt returns the format of the first bytes at or after from that are not padding. If none
 // recognises them, it returns the first format, whose Split describes and skips them.
-func formatAt(p *edi.Payload, formats []Format, from int64) (*Format, error) {
+func formatAt(p *edi.Payload, formats []codec.Format, from int64) (*codec.Format, error) {
 	_, head, err := edi.Lead(p, from, 128)
 	if err != nil && err != io.EOF {
 		return nil, err

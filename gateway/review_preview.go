@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
@@ -137,7 +138,7 @@ func (g *Gateway) carries(ctx context.Context, partner string, v *dedup.Variant,
 		defer func() { _ = decoded.Close() }() // an unlinked file: there is nothing to recover
 		payload = decoded.Payload
 	}
-	return Walk(payload, g.Formats, read, func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+	return Walk(payload, g.Formats, read, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault == nil || fault.Severity >= edi.SeverityError {
 			n++
 		}
@@ -168,7 +169,7 @@ func (g *Gateway) carried(p *part, interchange, i int, b *edi.Body) Carried {
 // interchange, only its position and digest are set.
 func (g *Gateway) Interchanges(partner string, text []byte) (list []*edi.Interchange, err error) {
 	read := readingOf(cmp.Or(g.Partner(partner), &partners.Partner{}))
-	err = Walk(edi.Bytes(text), g.Formats, read, func(_ *Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = Walk(edi.Bytes(text), g.Formats, read, func(_ *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault == nil || fault.Severity >= edi.SeverityError {
 			list = append(list, ic)
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -29,7 +30,7 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-func edifactFormat() gateway.Format { return formats.EDIFACT(nil) }
+func edifactFormat() codec.Format { return formats.EDIFACT(nil) }
 
 // rig is a gateway on a database of its own, with partners that a test changes.
 type rig struct {
@@ -56,7 +57,7 @@ func newRigOn(t testing.TB, pool *pgxpool.Pool) *rig {
 	later := &journal.Batch{Pool: pool, Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Also: gateway.LastDeliveries}
 	people := &accounts.Store{Pool: pool}
 	r.Gateway = &gateway.Gateway{
-		Pool: pool, Formats: []gateway.Format{edifactFormat(), x12Format()}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
+		Pool: pool, Formats: []codec.Format{edifactFormat(), x12Format()}, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		Senders: r.sender, Patience: 5 * time.Minute, // large deliveries are slow on a busy machine
 		MaySpeakFor: func(by, owner *partners.Partner) bool {
 			return by.ID == owner.ID || slices.Contains(by.SpeaksFor, owner.ID)

@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/store/journal"
@@ -181,12 +182,12 @@ func (n *foundNumbers) addNature(number string, nature msgtype.Nature) {
 // numbersIn returns the numbers of the interchange in text that has the digest of d. If there is none, d describes the
 // whole payload, and the result covers all interchanges.
 func (g *Gateway) numbersIn(d *journal.Delivery, text []byte) (all foundNumbers) {
-	var read Reading
+	var read codec.Reading
 	if p := g.Partner(d.Partner); p != nil {
 		read = readingOf(p)
 	}
 	payload := edi.Bytes(text)
-	collect := func(f *Format, ic *edi.Interchange, fault *edi.Error) error {
+	collect := func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		own := string(ic.PayloadSHA256[:]) == string(d.SHA256)
 		if own {
 			all = foundNumbers{}

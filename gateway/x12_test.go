@@ -10,11 +10,12 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/partners"
 )
 
-func x12Format() gateway.Format { return formats.X12(nil) }
+func x12Format() codec.Format { return formats.X12(nil) }
 
 // inX12 makes r one whose partners send X12: the tests of the outcome table are
 // written once, with INVOIC, and hold for both.

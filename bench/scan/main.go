@@ -28,6 +28,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -193,17 +194,17 @@ func countDocuments(folder string) (int, error) {
 	return int(count.Load()), err
 }
 
-func mapFile(path string, all []gateway.Format, count *atomic.Int64) error {
+func mapFile(path string, all []codec.Format, count *atomic.Int64) error {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
 	p := edi.Bytes(content)
-	return gateway.Walk(p, all, gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	return gateway.Walk(p, all, codec.Reading{}, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			return fault
 		}
-		return f.Scan(p, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
+		return f.Scan(p, ic, codec.Reading{}, func(i int, b *edi.Body) error {
 			if d, _ := readers.Map(ic, i, b, &mapping.Reading{}); d != nil {
 				count.Add(1)
 			}

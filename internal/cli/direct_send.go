@@ -5,6 +5,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/store/outbox"
@@ -28,7 +29,7 @@ func checkDirectSend(a *app, store *keys.Store, p *partners.Partner, payloads ..
 		return nil
 	}
 	for _, payload := range payloads {
-		if err := gateway.Walk(payload, formats.All(nil), gateway.Reading{}, func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+		if err := gateway.Walk(payload, formats.All(nil), codec.Reading{}, func(_ *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 			if isOtherFile := fault != nil && ic.Sender.ID == ""; isOtherFile {
 				return nil
 			}

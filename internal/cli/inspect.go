@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/inspect"
 	"github.com/edigw/edigw/internal/doc/roles"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/platform/usage"
 )
 
@@ -31,7 +31,7 @@ func (c *inspectCommand) Run(a *app) (err error) {
 			err = e
 		}
 	}()
-	o := inspect.Options{Reading: gateway.Reading{Tolerance: edi.Tolerance{Guide: c.Guide}}}
+	o := inspect.Options{Reading: codec.Reading{Tolerance: edi.Tolerance{Guide: c.Guide}}}
 	if o.Tables, err = a.tables(); err != nil {
 		return err
 	}

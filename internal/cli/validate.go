@@ -5,9 +5,9 @@ import (
 	"io"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/inspect"
 	codes "github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
@@ -42,7 +42,7 @@ func (c *validateCommand) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	o := gateway.Reading{Tolerance: edi.Tolerance{Guide: table}, Undigested: true, Guides: guides}
+	o := codec.Reading{Tolerance: edi.Tolerance{Guide: table}, Undigested: true, Guides: guides}
 	switch c.Structure {
 	case "refuse":
 		o.Structure = edi.StructureRefused

@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Matched is an answer as it applies to one outbound message.
@@ -35,7 +35,7 @@ func MatchAddressed(ctx context.Context, pool *pgxpool.Pool, partner string, ans
 	for _, a := range answers {
 		references = append(references, a.reference)
 		for _, n := range a.numbers {
-			forms = append(forms, documents.NumberForms(n.number)...)
+			forms = append(forms, docnumber.IndexForms(n.number)...)
 		}
 	}
 	messages, err := withReference(ctx, pool, partner, references)
@@ -183,7 +183,7 @@ func withNumber(ctx context.Context, q querier, partner string, forms []string) 
 func (a *Answer) matchNumbers(byForm map[string][]*numbered) (matches []Matched) {
 	for _, n := range a.numbers {
 		var list []*numbered
-		for _, form := range documents.NumberForms(n.number) {
+		for _, form := range docnumber.IndexForms(n.number) {
 			for _, d := range byForm[form] {
 				if (n.class == "" || n.class == d.Class) && !slices.Contains(list, d) {
 					list = append(list, d)

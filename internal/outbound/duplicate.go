@@ -14,9 +14,9 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Document is one business document of a message, reduced to what identifies it.
@@ -45,7 +45,7 @@ func (d *Document) forms() (form string, other *string) {
 	if d.Header.Number == "" {
 		return "#" + hex.EncodeToString(d.Content), nil
 	}
-	list := documents.NumberForms(d.Header.Number)
+	list := docnumber.IndexForms(d.Header.Number)
 	if len(list) > 1 {
 		other = &list[1]
 	}

@@ -11,10 +11,10 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // Get returns a message, or ErrNotFound.
@@ -56,7 +56,7 @@ func (s *Store) List(ctx context.Context, f Filter) ([]*Message, error) {
 	}
 	q.If(f.NeedsAttention, `m.needs_attention`)
 	if f.Number != "" {
-		forms := documents.NumberForms(f.Number)
+		forms := docnumber.IndexForms(f.Number)
 		q.If(true, `m.outbound_id = any(array(select outbound_id from outbound_document where number_form = any(?) or other_form = any(?)))`, forms, forms)
 	}
 	if f.AnyOf != nil {
@@ -96,7 +96,7 @@ func (f Filter) matching(q *pgbulk.Search) string {
 			branches = append(branches, q.Bind(`select unnest(?::uuid[])`, m.Also))
 		}
 		if m.Number != "" {
-			forms := documents.NumberForms(m.Number)
+			forms := docnumber.IndexForms(m.Number)
 			branches = append(branches, q.Bind(`select outbound_id from outbound_document
 				where (number_form = any(?) or other_form = any(?)) and array_position(?::text[], partner_id) is not null`, forms, forms, m.Partners))
 			continue

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/partners"
 )
@@ -39,7 +39,7 @@ func (l *Links) Add(partner string, d *model.Document) {
 		if number == "" {
 			return
 		}
-		if k := hashOf(partner, kind, documents.NumberForms(number)[0]); !slices.Contains(*to, k) && len(*to) <= maxLinks {
+		if k := hashOf(partner, kind, docnumber.IndexForms(number)[0]); !slices.Contains(*to, k) && len(*to) <= maxLinks {
 			*to = append(*to, k)
 		}
 	}

@@ -15,9 +15,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // OrderResponse is a supplier's decision on an order that was sent. It is about the goods, so unlike an Answer it does not
@@ -97,9 +97,9 @@ func MatchOrders(ctx context.Context, pool *pgxpool.Pool, partner string, respon
 ) ([]uuid.UUID, error) {
 	var forms []string
 	for _, r := range responses {
-		forms = append(forms, documents.NumberForms(r.Order)...)
+		forms = append(forms, docnumber.IndexForms(r.Order)...)
 		if r.change != "" {
-			forms = append(forms, documents.NumberForms(r.change)...)
+			forms = append(forms, docnumber.IndexForms(r.change)...)
 		}
 	}
 	byForm, err := withNumber(ctx, pool, partner, forms)
@@ -109,7 +109,7 @@ func MatchOrders(ctx context.Context, pool *pgxpool.Pool, partner string, respon
 	matches := make([]uuid.UUID, len(responses))
 	for i, r := range responses {
 		sent := func(class, number string) (list []*numbered) {
-			for _, form := range documents.NumberForms(number) {
+			for _, form := range docnumber.IndexForms(number) {
 				list = append(list, byForm[form]...)
 			}
 			list = slices.DeleteFunc(list, func(d *numbered) bool {
@@ -163,8 +163,8 @@ func changeWasSent(ctx context.Context, q querier, partner string, order *number
 
 // sameNumber reports whether two document numbers have a form in common.
 func sameNumber(a, b string) bool {
-	forms := documents.NumberForms(a)
-	return slices.ContainsFunc(documents.NumberForms(b), func(form string) bool { return slices.Contains(forms, form) })
+	forms := docnumber.IndexForms(a)
+	return slices.ContainsFunc(docnumber.IndexForms(b), func(form string) bool { return slices.Contains(forms, form) })
 }
 
 // QueueOrderResponse is QueueAnswer for an order response. index is the position of its message in the interchange.

@@ -7,6 +7,7 @@ import (
 	"github.com/edigw/edigw/as2"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/partners"
 )
@@ -52,7 +53,7 @@ func as2DryRun(over *as2.Handler, store *partners.Store, g *gateway.Gateway) fun
 }
 
 // startsInterchange reports whether text begins an interchange of any format.
-func startsInterchange(formats []gateway.Format) func([]byte) bool {
+func startsInterchange(formats []codec.Format) func([]byte) bool {
 	return func(text []byte) bool {
 		for _, f := range formats {
 			if f.Leads(text) && (f.Supports == nil || f.Supports(text)) {

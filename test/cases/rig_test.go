@@ -26,6 +26,7 @@ import (
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/store/accounts"
@@ -121,7 +122,7 @@ func newRigFrom(t *testing.T, from, settings string) *rig {
 // newGateway wires a gateway as the program does.
 func (r *rig) newGateway(log *slog.Logger, now func() time.Time) *gateway.Gateway {
 	return &gateway.Gateway{
-		Pool: r.pool, Formats: []gateway.Format{edifactFormat, x12Format}, Handlers: readers.Handlers(), Log: log,
+		Pool: r.pool, Formats: []codec.Format{edifactFormat, x12Format}, Handlers: readers.Handlers(), Log: log,
 		Partner: r.directory.Partner, Senders: r.directory.BySender, Organisations: r.directory, MaySpeakFor: r.directory.MaySpeakFor, IsOurs: r.directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.directory.Counter()) },
 		Numbers:        &journal.Numbers{Pool: r.pool}, Later: r.later, Now: now,
@@ -157,7 +158,7 @@ func (r *rig) serve(g *gateway.Gateway, log *slog.Logger) string {
 	return server.URL
 }
 
-var edifactFormat, x12Format = func() (gateway.Format, gateway.Format) {
+var edifactFormat, x12Format = func() (codec.Format, codec.Format) {
 	tables, err := builtInTables()
 	if err != nil {
 		panic(err)

@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/guideset"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -221,7 +222,7 @@ func (t *guideTrial) compare(size int64, load func() ([]byte, error), step trial
 }
 
 func (t *guideTrial) results(text []byte, guides *guideset.Set, step trialStep, wanted func(int) bool) (_ map[int]trialResult, err error) {
-	read := gateway.Reading{Tolerance: t.partner.Policy.Reading, Undigested: true, Guides: guides,
+	read := codec.Reading{Tolerance: t.partner.Policy.Reading, Undigested: true, Guides: guides,
 		UnreliableMessageReferences: t.partner.Policy.MessageReference == "unreliable"}
 	results := map[int]trialResult{}
 	unwrapped, err := gateway.Unwrap(edi.Bytes(text), t.api.Gateway.Formats, read)
@@ -231,7 +232,7 @@ func (t *guideTrial) results(text []byte, guides *guideset.Set, step trialStep, 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, unwrapped.Close()) }()
-	return results, unwrapped.Walk(func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	return results, unwrapped.Walk(func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil || len(results) > 0 {
 			return nil
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 )
 
@@ -49,7 +50,7 @@ func Compare(a, b *edi.Payload) ([]Pair, error) {
 
 // readSides parses every interchange of p. Messages that are identical in others are not kept in memory.
 func readSides(p *edi.Payload, others []*compare.Interchange) (sides []*compare.Interchange, err error) {
-	text, err := gateway.Unwrap(p, formats.All(nil), gateway.Reading{})
+	text, err := gateway.Unwrap(p, formats.All(nil), codec.Reading{})
 	if fault := edi.AsError(err); fault != nil {
 		return []*compare.Interchange{compare.Unreadable(fault.Error())}, nil
 	}
@@ -58,7 +59,7 @@ func readSides(p *edi.Payload, others []*compare.Interchange) (sides []*compare.
 	}
 	defer func() { err = errors.Join(err, text.Close()) }()
 	p = text.Payload
-	err = text.Walk(func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = text.Walk(func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			if fault.Severity >= edi.SeverityError {
 				sides = append(sides, compare.Unreadable(fault.Error()))
@@ -69,7 +70,7 @@ func readSides(p *edi.Payload, others []*compare.Interchange) (sides []*compare.
 		if i := len(sides); i < len(others) {
 			b.Other = others[i].Envelope
 		}
-		if err := f.Scan(p, ic, gateway.Reading{}, b.Visit); err != nil {
+		if err := f.Scan(p, ic, codec.Reading{}, b.Visit); err != nil {
 			return err
 		}
 		sides = append(sides, b.Interchange())

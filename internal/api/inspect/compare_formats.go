@@ -6,11 +6,12 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // formatOf returns the format of a side, or "" if it has no readable message.
@@ -40,17 +41,17 @@ func (r *factReader) documents(ic *edi.Interchange) (list []mapped, err error) {
 	}
 	r.byOffset = map[int64][]mapped{}
 	p, all, handlers := r.payload, formats.All(nil), readers.Handlers()
-	text, err := gateway.Unwrap(p, all, gateway.Reading{})
+	text, err := gateway.Unwrap(p, all, codec.Reading{})
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, text.Close()) }()
 	p = text.Payload
-	err = text.Walk(func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = text.Walk(func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			return nil
 		}
-		return f.Scan(p, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
+		return f.Scan(p, ic, codec.Reading{}, func(i int, b *edi.Body) error {
 			for _, h := range handlers {
 				if t := ic.Messages[i].Type; t == nil || t.Type != h.Type {
 					continue
@@ -86,7 +87,7 @@ func diff(a, b *factReader, x, y *compare.Interchange) (*compare.Result, error) 
 	return compare.Diff(x, y, NamesOf(syntaxOf(x, y))), nil
 }
 
-func pairingKey(d mapped) [2]string { return [2]string{d.Class, documents.NumberForms(d.Number)[0]} }
+func pairingKey(d mapped) [2]string { return [2]string{d.Class, docnumber.IndexForms(d.Number)[0]} }
 
 // pairDocuments pairs documents by class and normalised number.
 func pairDocuments(before, after []mapped) (pairs []identity.Pair) {

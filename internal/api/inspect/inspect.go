@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/roles"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/mapping"
@@ -57,7 +58,7 @@ type Message struct {
 // Options say how a payload is parsed and validated.
 type Options struct {
 	Tables  *structure.Tables // nil disables structure validation
-	Reading gateway.Reading
+	Reading codec.Reading
 	Roles   *roles.Set        // meaning of document qualifiers; nil selects the profile that each message names
 	Checks  map[string]string // action for document findings, by code
 }
@@ -90,7 +91,7 @@ func Inspect(w io.Writer, p *edi.Payload, o Options, out Output) (errorCount int
 // inspector reads interchanges and collects findings.
 type inspector struct {
 	p          *edi.Payload
-	reading    gateway.Reading
+	reading    codec.Reading
 	reporter   reporter
 	handlers   map[string]mapping.Handler
 	count      int
@@ -110,7 +111,7 @@ type inspector struct {
 	body func(ic *edi.Interchange, i int, b *edi.Body) // called for each complete message; may be nil
 }
 
-func newInspector(p *edi.Payload, o gateway.Reading, to reporter) *inspector {
+func newInspector(p *edi.Payload, o codec.Reading, to reporter) *inspector {
 	in := &inspector{p: p, reading: o, reporter: to, handlers: map[string]mapping.Handler{}}
 	for _, h := range readers.Handlers() {
 		in.handlers[h.Type] = h
@@ -119,7 +120,7 @@ func newInspector(p *edi.Payload, o gateway.Reading, to reporter) *inspector {
 }
 
 // read unwraps and parses the whole payload.
-func (in *inspector) read(formats []gateway.Format) (err error) {
+func (in *inspector) read(formats []codec.Format) (err error) {
 	text, err := gateway.Unwrap(in.p, formats, in.reading)
 	if fault := edi.AsError(err); fault != nil {
 		return in.addFindings(nil, fault)
@@ -175,7 +176,7 @@ func (in *inspector) addFindings(ic *edi.Interchange, list ...*edi.Error) error 
 	return nil
 }
 
-func (in *inspector) interchange(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+func (in *inspector) interchange(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 	if fault != nil {
 		return in.addFindings(ic, fault)
 	}

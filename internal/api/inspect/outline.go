@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/partners"
@@ -44,7 +45,7 @@ func Outliner(tables *structure.Tables) func(*partners.Partner, []byte, int64) (
 			return &api.Outline{Segments: o.rows(nil)}, nil
 		}
 		in := newInspector(edi.Bytes(text),
-			gateway.Reading{Tolerance: p.Policy.Reading, Guides: p.Policy.Guides,
+			codec.Reading{Tolerance: p.Policy.Reading, Guides: p.Policy.Guides,
 				UnreliableMessageReferences: p.Policy.MessageReference == "unreliable", Undigested: true}, o)
 		in.policy, in.roles, in.body, o.guide = p.Policy.Checks, p.Policy.Roles, o.body, in.reading.Guide
 		if err := in.finish(gateway.Walk(in.p, formats.All(tables), in.reading, in.interchange)); err != nil {

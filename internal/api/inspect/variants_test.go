@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/testkit"
 )
@@ -93,17 +94,17 @@ func TestVariantsReadLikeTheCleanFile(t *testing.T) {
 
 func contentDigest(t *testing.T, p *edi.Payload) (digest [32]byte) {
 	t.Helper()
-	decoded, err := gateway.Decode(p, formats.All(nil), gateway.Reading{})
+	decoded, err := gateway.Decode(p, formats.All(nil), codec.Reading{})
 	if decoded != nil {
 		p = decoded.Payload // in memory, so there is nothing to close
 	}
 	if err == nil {
-		err = gateway.Walk(p, formats.All(nil), gateway.Reading{}, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+		err = gateway.Walk(p, formats.All(nil), codec.Reading{}, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 			if fault != nil {
 				return nil
 			}
 			defer func() { digest = ic.ContentSHA256 }()
-			return f.Scan(p, ic, gateway.Reading{}, nil)
+			return f.Scan(p, ic, codec.Reading{}, nil)
 		})
 	}
 	if err != nil {

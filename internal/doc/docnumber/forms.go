@@ -73,6 +73,9 @@ func continuesWith(number string, matches func(rune) bool) bool {
 
 // IndexForms returns the Joined form of the ASCII characters of a number, followed by their Split form if that differs.
 // An empty form is "0". The indexes of the table document compute the same in SQL.
+//
+// Two numbers may be spellings of one if they have a form in common. Most numbers have one form. One like 2026-0815 has
+// two, 20260815 and 2026815, because a respelling may drop either the separator or the zero.
 func IndexForms(number string) []string {
 	if !isASCII(number) {
 		number = blankNonASCII(number)

@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/docwrite"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -75,12 +75,12 @@ func envelop(m *docwrite.Message) []byte {
 func receive(t testing.TB, content []byte) (list []*model.Document) {
 	t.Helper()
 	all := formats.All(nil)
-	f, payload := all[slices.IndexFunc(all, func(f gateway.Format) bool { return f.Leads(content) })], edi.Bytes(content)
-	ic, err := f.Split(payload, 0, gateway.Reading{})
+	f, payload := all[slices.IndexFunc(all, func(f codec.Format) bool { return f.Leads(content) })], edi.Bytes(content)
+	ic, err := f.Split(payload, 0, codec.Reading{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = f.Scan(payload, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
+	err = f.Scan(payload, ic, codec.Reading{}, func(i int, b *edi.Body) error {
 		d, findings := readers.Map(ic, i, b, nil)
 		if d == nil || edi.Worst(ic.MessageErrors[i]) >= edi.SeverityError {
 			return fmt.Errorf("rejected: %v %v", ic.MessageErrors[i], findings)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // line reads a DettaglioLinee.
@@ -108,7 +107,7 @@ func (m *reader) discounts(parent edi.Element) (list []model.AllowanceCharge) {
 			a.Charge, a.Reason = true, "Maggiorazione"
 		default:
 			m.Report(edi.SeverityError, "invalid-indicator", "", e.Location(),
-				fmt.Sprintf("Tipo is %q; expected SC for a discount or MG for a surcharge", mapping.Shorten(kind)))
+				fmt.Sprintf("Tipo is %q; expected SC for a discount or MG for a surcharge", model.Shorten(kind)))
 		}
 		list = append(list, a)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/edi/structure"
 	"github.com/edigw/edigw/edifact"
-	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/unparsed"
 	"github.com/edigw/edigw/internal/format/xmldoc"
@@ -15,13 +15,13 @@ import (
 )
 
 // All returns every supported format. Message structure is validated against tables, or not at all if tables is nil.
-func All(tables *structure.Tables) []gateway.Format {
-	return []gateway.Format{EDIFACT(tables), X12(tables), XML(), File()}
+func All(tables *structure.Tables) []codec.Format {
+	return []codec.Format{EDIFACT(tables), X12(tables), XML(), File()}
 }
 
 // EDIFACT returns the UN/EDIFACT format. See [All] for tables.
-func EDIFACT(tables *structure.Tables) gateway.Format {
-	f := withReader(func(o gateway.Reading) edifact.Reader {
+func EDIFACT(tables *structure.Tables) codec.Format {
+	f := withReader(func(o codec.Reading) edifact.Reader {
 		return edifact.Reader{
 			Tolerance: o.Tolerance, UnreliableMessageReferences: o.UnreliableMessageReferences,
 			Undigested: o.Undigested, Check: checker(tables, o),
@@ -34,8 +34,8 @@ func EDIFACT(tables *structure.Tables) gateway.Format {
 }
 
 // X12 returns the ASC X12 format. See [All] for tables.
-func X12(tables *structure.Tables) gateway.Format {
-	f := withReader(func(o gateway.Reading) x12.Reader {
+func X12(tables *structure.Tables) codec.Format {
+	f := withReader(func(o codec.Reading) x12.Reader {
 		return x12.Reader{
 			Tolerance: o.Tolerance, UnreliableMessageReferences: o.UnreliableMessageReferences,
 			Undigested: o.Undigested, Check: checker(tables, o),
@@ -48,21 +48,21 @@ func X12(tables *structure.Tables) gateway.Format {
 }
 
 // XML returns the format of UBL and CII documents. They have no functional acknowledgement.
-func XML() gateway.Format {
+func XML() codec.Format {
 	other := EDIFACT(nil).Split // describes and skips bytes that belong to no interchange
-	return gateway.Format{
+	return codec.Format{
 		Name: edi.SyntaxXML, Leads: xmldoc.Leads, Supports: xmldoc.Supported, Measure: measureXML, MapGuided: guide.Map,
 		Recipients: xmlRecipients,
-		Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
+		Split: func(p *edi.Payload, from int64, o codec.Reading) (*edi.Interchange, error) {
 			return xmldoc.Split(p, from, func() (*edi.Interchange, error) { return other(p, from, o) })
 		},
-		Scan: func(p *edi.Payload, ic *edi.Interchange, _ gateway.Reading, visit func(int, *edi.Body) error) error {
+		Scan: func(p *edi.Payload, ic *edi.Interchange, _ codec.Reading, visit func(int, *edi.Body) error) error {
 			return xmldoc.Scan(p, ic, visit)
 		},
-		Again: func(p *edi.Payload, ic *edi.Interchange, _ gateway.Reading) func(int) (*edi.Body, error) {
+		Again: func(p *edi.Payload, ic *edi.Interchange, _ codec.Reading) func(int) (*edi.Body, error) {
 			return xmldoc.Again(p, ic)
 		},
-		Answers: func(p *edi.Payload, ic *edi.Interchange, _ gateway.Reading, visit func(edi.Answer) error) error {
+		Answers: func(p *edi.Payload, ic *edi.Interchange, _ codec.Reading, visit func(edi.Answer) error) error {
 			return xmldoc.Answers(p, ic, visit)
 		},
 	}
@@ -73,16 +73,16 @@ func xmlRecipients(p *edi.Payload, ic *edi.Interchange) ([]edi.Party, error) {
 }
 
 // File returns the format of files that are not parsed, such as CSV. They have no functional acknowledgement.
-func File() gateway.Format {
-	return gateway.Format{
+func File() codec.Format {
+	return codec.Format{
 		Name: msgtype.FileSyntax, Leads: func([]byte) bool { return false }, Accepts: unparsed.Accepts, Recipients: xmlRecipients,
-		Split: func(p *edi.Payload, from int64, _ gateway.Reading) (*edi.Interchange, error) {
+		Split: func(p *edi.Payload, from int64, _ codec.Reading) (*edi.Interchange, error) {
 			return unparsed.Split(p, from)
 		},
-		Scan: func(_ *edi.Payload, ic *edi.Interchange, _ gateway.Reading, visit func(int, *edi.Body) error) error {
+		Scan: func(_ *edi.Payload, ic *edi.Interchange, _ codec.Reading, visit func(int, *edi.Body) error) error {
 			return unparsed.Scan(ic, visit)
 		},
-		Again: func(*edi.Payload, *edi.Interchange, gateway.Reading) func(int) (*edi.Body, error) {
+		Again: func(*edi.Payload, *edi.Interchange, codec.Reading) func(int) (*edi.Body, error) {
 			return func(int) (*edi.Body, error) { return &edi.Body{}, nil }
 		},
 	}
@@ -90,7 +90,7 @@ func File() gateway.Format {
 
 // checker returns the function that validates the structure of a message: against the tables of its guide if that has
 // any, and otherwise against tables.
-func checker(tables *structure.Tables, o gateway.Reading) func(*edi.Interchange, int, *edi.Body) []*edi.Error {
+func checker(tables *structure.Tables, o codec.Reading) func(*edi.Interchange, int, *edi.Body) []*edi.Error {
 	usual := tables.Checker(o.Tolerance)
 	if o.Guides == nil {
 		return usual
@@ -117,21 +117,21 @@ type reader interface {
 }
 
 // withReader returns a format whose parsing functions use a reader configured for each call.
-func withReader[R reader](newReader func(gateway.Reading) R) gateway.Format {
-	return gateway.Format{
+func withReader[R reader](newReader func(codec.Reading) R) codec.Format {
+	return codec.Format{
 		MapGuided: guide.Map,
-		Split: func(p *edi.Payload, from int64, o gateway.Reading) (*edi.Interchange, error) {
+		Split: func(p *edi.Payload, from int64, o codec.Reading) (*edi.Interchange, error) {
 			return newReader(o).Split(p, from)
 		},
-		Scan: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(int, *edi.Body) error) error {
+		Scan: func(p *edi.Payload, ic *edi.Interchange, o codec.Reading, visit func(int, *edi.Body) error) error {
 			return newReader(o).Scan(p, ic, visit)
 		},
-		Again: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading) func(int) (*edi.Body, error) {
+		Again: func(p *edi.Payload, ic *edi.Interchange, o codec.Reading) func(int) (*edi.Body, error) {
 			return newReader(o).Again(p, ic)
 		},
-		Answers: func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(edi.Answer) error) error {
+		Answers: func(p *edi.Payload, ic *edi.Interchange, o codec.Reading, visit func(edi.Answer) error) error {
 			return newReader(o).Answers(p, ic, visit)
 		},
-		Charset: func(ic *edi.Interchange, o gateway.Reading) edi.Charset { return newReader(o).TextCharset(ic) },
+		Charset: func(ic *edi.Interchange, o codec.Reading) edi.Charset { return newReader(o).TextCharset(ic) },
 	}
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/notation"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
 )
@@ -105,20 +105,20 @@ func describeSample(t *testing.T, name string) (lines string) {
 		t.Fatal(err)
 	}
 	all := formats.All(nil)
-	at := slices.IndexFunc(all, func(f gateway.Format) bool { return f.Leads(text) })
+	at := slices.IndexFunc(all, func(f codec.Format) bool { return f.Leads(text) })
 	if at < 0 {
 		return ""
 	}
 	f, p, count := all[at], edi.Bytes(text), 0
 	for from := int64(0); from < p.Size(); {
-		ic, fault := f.Split(p, from, gateway.Reading{})
+		ic, fault := f.Split(p, from, codec.Reading{})
 		if ic == nil || ic.Offset+ic.Length <= from {
 			break
 		}
 		if from = ic.Offset + ic.Length; fault != nil {
 			continue
 		}
-		err := f.Scan(p, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
+		err := f.Scan(p, ic, codec.Reading{}, func(i int, b *edi.Body) error {
 			d, findings := readers.Map(ic, i, b, nil)
 			encoded, err := json.Marshal([]any{d, model.Findings(findings)})
 			identity := "rejected\t-\t-"

@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 )
 
 // eachPiece splits an interchange after each delimiter, and calls visit with the first bytes and the length of each
@@ -32,8 +32,8 @@ func eachPiece(p *edi.Payload, ic *edi.Interchange, delimiter byte, visit func(h
 // measureSegments returns the Measure function of a syntax whose messages begin with the given tag. It looks only for
 // terminators, so a released terminator counts as a segment, and a header that a line break divides is missed. Both
 // make the result larger.
-func measureSegments(header string) func(*edi.Payload, *edi.Interchange) (gateway.Extent, error) {
-	return func(p *edi.Payload, ic *edi.Interchange) (e gateway.Extent, err error) {
+func measureSegments(header string) func(*edi.Payload, *edi.Interchange) (codec.Extent, error) {
+	return func(p *edi.Payload, ic *edi.Interchange) (e codec.Extent, err error) {
 		d := ic.Delimiters
 		start := append([]byte(header), d.Element)
 		var segments, size int64
@@ -57,12 +57,12 @@ func measureSegments(header string) func(*edi.Payload, *edi.Interchange) (gatewa
 }
 
 // measureXML counts the tags that are not end tags. In UTF-16, end tags may be counted too.
-func measureXML(p *edi.Payload, ic *edi.Interchange) (gateway.Extent, error) {
+func measureXML(p *edi.Payload, ic *edi.Interchange) (codec.Extent, error) {
 	n := int64(-1) // the first piece precedes the first tag
 	err := eachPiece(p, ic, '<', func(head []byte, _ int) {
 		if head != nil && head[0] != '/' {
 			n++
 		}
 	})
-	return gateway.Extent{Segments: n, MessageSegments: n, MessageBytes: ic.Length}, err
+	return codec.Extent{Segments: n, MessageSegments: n, MessageBytes: ic.Length}, err
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 )
 
 func TestMeasureFindsTheLongestMessage(t *testing.T) {
@@ -13,7 +13,7 @@ func TestMeasureFindsTheLongestMessage(t *testing.T) {
 	edifact := edi.Delimiters{Element: '+', Release: '?', Terminator: '\''}
 	long := "FTX+" + strings.Repeat("x", 200_000) + "'"
 	for name, c := range map[string]struct {
-		format     gateway.Format
+		format     codec.Format
 		delimiters edi.Delimiters
 		text       string
 		want       [3]int64 // segments, and the segments and bytes of the longest message

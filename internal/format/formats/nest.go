@@ -5,20 +5,20 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/structure"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/guide"
 )
 
 // maxNestedSegments bounds the messages that are nested, because a document's detail is always read whole.
 const maxNestedSegments = 20_000
 
-// nester returns the function for gateway.Format.Nest, or nil if there are no tables.
-func nester(tables *structure.Tables) func(*edi.Interchange, int, *edi.Body, gateway.Reading, *model.Document) error {
+// nester returns the function for codec.Format.Nest, or nil if there are no tables.
+func nester(tables *structure.Tables) func(*edi.Interchange, int, *edi.Body, codec.Reading, *model.Document) error {
 	if tables == nil {
 		return nil
 	}
-	return func(ic *edi.Interchange, i int, b *edi.Body, o gateway.Reading, d *model.Document) error {
+	return func(ic *edi.Interchange, i int, b *edi.Body, o codec.Reading, d *model.Document) error {
 		if b.Len() > maxNestedSegments {
 			return nil
 		}

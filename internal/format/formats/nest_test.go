@@ -7,8 +7,8 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/structure"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
 )
@@ -32,7 +32,7 @@ func TestGenericMessagesAreNestedByTheirTable(t *testing.T) {
 	} {
 		p := edi.Bytes([]byte("UNB+UNOC:3+A+B+261210:0900+1'UNH+1+" + messageType + ":D:96A:UN'BGM+632+R1'CPS+1'LIN+1'" +
 			"QTY+194:5'QTY+21:6'LIN+2'CPS+2'LIN+3'CNT+2:3'UNT+11+1'UNZ+1+1'"))
-		f, reading := formats.EDIFACT(tables), gateway.Reading{}
+		f, reading := formats.EDIFACT(tables), codec.Reading{}
 		var d *model.Document
 		ic, err := f.Split(p, 0, reading)
 		if err == nil {

@@ -181,7 +181,7 @@ func (c *checker) checkVersion(t *edi.MessageType) {
 		if c.syntax == x12 {
 			got = t.Release + t.AssociationCode
 		}
-		c.report(Finding{}, CodeSegment, invalid, c.at(0), "the message has version %s, but the guide requires %s", mapping.Shorten(got), version)
+		c.report(Finding{}, CodeSegment, invalid, c.at(0), "the message has version %s, but the guide requires %s", model.Shorten(got), version)
 	}
 }
 
@@ -208,7 +208,7 @@ func (c *checker) checkSegments() {
 			if slices.ContainsFunc(c.Segments, func(s Segment) bool { return s.Pattern.Tag == name }) {
 				name += " " + c.body.get(i, Position{Element: 1})
 			}
-			c.report(Finding{}, CodeSegment, unexpected, c.at(i), "the guide does not list %s in this part of the message", mapping.Shorten(name))
+			c.report(Finding{}, CodeSegment, unexpected, c.at(i), "the guide does not list %s in this part of the message", model.Shorten(name))
 		}
 	}
 }
@@ -255,7 +255,7 @@ func (c *checker) checkPart(s *Segment, part span, listed []bool) {
 // violation describes what is wrong with the value of an element, as the rest of a sentence, or returns "".
 func (e *Element) violation(text string) (string, errorCode) {
 	is := func(format string, args ...any) string {
-		return fmt.Sprintf("is %q, but the guide ", mapping.Shorten(text)) + fmt.Sprintf(format, args...)
+		return fmt.Sprintf("is %q, but the guide ", model.Shorten(text)) + fmt.Sprintf(format, args...)
 	}
 	switch {
 	case text == "" && (e.Use == Required || e.Value != ""):

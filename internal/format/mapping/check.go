@@ -62,7 +62,7 @@ func (m *State) WarnOfLine(code string, i int, format string, args ...any) {
 // lineName names line i in a sentence.
 func (m *State) lineName(i int) string {
 	if no := m.Doc.Lines[i].No; no != "" {
-		return Shorten(no)
+		return model.Shorten(no)
 	}
 	return "at position " + strconv.Itoa(i+1)
 }

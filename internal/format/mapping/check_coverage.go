@@ -62,7 +62,7 @@ func (m *State) reportMissingTotal() {
 	}
 	var unused []string
 	for _, a := range m.Doc.Detail.Amounts {
-		if name := "MOA+" + Shorten(a.Qualifier); len(unused) < MaxUnmapped && !slices.Contains(unused, name) {
+		if name := "MOA+" + model.Shorten(a.Qualifier); len(unused) < MaxUnmapped && !slices.Contains(unused, name) {
 			unused = append(unused, name)
 		}
 	}
@@ -234,7 +234,7 @@ func (c *coverage) report() {
 		case x12:
 			at = Spot{"AMT", u.qualifier, 2, 1}
 		}
-		where, subject := m.InMessage([]Spot{at}), fmt.Sprintf("%s qualifier %s", at.Tag, Shorten(u.qualifier))
+		where, subject := m.InMessage([]Spot{at}), fmt.Sprintf("%s qualifier %s", at.Tag, model.Shorten(u.qualifier))
 		if u.line >= 0 {
 			where, subject = m.InLine(u.line, []Spot{at}), "line "+m.lineName(u.line)+": "+subject
 		}
@@ -267,7 +267,7 @@ func (m *State) CheckCurrencies() {
 			if a := &list[i]; !reported && !own.Valid() && a.Role == role && m.IsForeign(a) && a.Currency != except {
 				reported = true
 				m.warnAt("currency-mismatch", m.InMessage([]Spot{{"MOA", a.Qualifier, 1, 3}}), "MOA+%s is %s %s, but the invoice currency is %s; the amount is stored only in the \"amounts\" list for its segment group",
-					Shorten(a.Qualifier), a.Amount, Shorten(a.Currency), Shorten(d.Currency))
+					model.Shorten(a.Qualifier), a.Amount, model.Shorten(a.Currency), model.Shorten(d.Currency))
 			}
 		}
 	}
@@ -298,7 +298,7 @@ func (m *State) CheckCurrencies() {
 		what, currency = "price", d.Lines[first].Detail.PriceCurrency
 	}
 	m.warnAt("currency-mismatch", m.InLine(first, amountSpots), "line %s: the %s is in %s, but the invoice currency is %s (%s affected)",
-		m.lineName(first), what, Shorten(currency), Shorten(d.Currency), countOf(count, "line"))
+		m.lineName(first), what, model.Shorten(currency), model.Shorten(d.Currency), countOf(count, "line"))
 }
 
 // explain describes an obstacle, with the qualifier that was expected and the setting that maps others.

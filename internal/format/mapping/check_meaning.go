@@ -53,7 +53,7 @@ func (m *State) checkPayable() {
 
 // codeAndName returns a code as it was sent, with its name if it has one.
 func codeAndName(code, name string) string {
-	if code = Shorten(strings.TrimPrefix(code, "x12:")); name != "" {
+	if code = model.Shorten(strings.TrimPrefix(code, "x12:")); name != "" {
 		return code + " (" + name + ")"
 	}
 	return code

@@ -55,7 +55,7 @@ func (m *State) checkPackages() {
 			inLoaded = inherit(d.Packages, direct)
 		}
 		if !inLoaded[i+1] { // what is made of a further PAC or SSCC holds what its CPS holds
-			m.noteAt("package-empty", m.packageAt(i), "package %s is empty", Shorten(p.HierarchyID))
+			m.noteAt("package-empty", m.packageAt(i), "package %s is empty", model.Shorten(p.HierarchyID))
 		}
 	}
 }

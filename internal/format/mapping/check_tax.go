@@ -34,7 +34,7 @@ func (m *State) CheckTax(i int) bool {
 	x := &m.Doc.Detail.Invoice.Taxes[i]
 	at := m.Places.Taxes[i]
 	if amounts.Untaxed(x.Category) && x.Amount.Sign() != 0 {
-		m.Warn("tax-amount", at, "no tax is due in category %s, but the tax amount is %s", Shorten(x.Category), x.Amount)
+		m.Warn("tax-amount", at, "no tax is due in category %s, but the tax amount is %s", model.Shorten(x.Category), x.Amount)
 		return false
 	}
 	if !x.Basis.Valid() || !x.Amount.Valid() || !x.Rate.Valid() {

@@ -152,7 +152,7 @@ func (m *State) CheckSign() {
 	case model.IsCreditType(m.Doc.TypeCode):
 		m.Warn("negative-total", at, "the credit note has a negative total, so it is unclear whether it is a credit or a debit")
 	case strings.HasPrefix(m.Doc.TypeCode, "x12:") && msgtype.EffectOf(m.Doc.TypeCode) == msgtype.Unknown:
-		m.Warn("negative-total", at, "the document of type %s has a negative total, so it is unclear whether it is a credit or a debit", Shorten(m.Doc.TypeCode))
+		m.Warn("negative-total", at, "the document of type %s has a negative total, so it is unclear whether it is a credit or a debit", model.Shorten(m.Doc.TypeCode))
 	default:
 		m.Note("negative-total", at, "the total is negative")
 	}

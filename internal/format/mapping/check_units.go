@@ -14,16 +14,16 @@ func (m *State) checkUnits() {
 	for i := range units {
 		u := &units[i]
 		if !model.ValidSSCC(u.SSCC) {
-			m.Warn("sscc-check-digit", u.At, "%s is not a valid SSCC: %s", Shorten(u.SSCC), ssccFault(u.SSCC))
+			m.Warn("sscc-check-digit", u.At, "%s is not a valid SSCC: %s", model.Shorten(u.SSCC), ssccFault(u.SSCC))
 		}
 		if seen == nil || u.SSCC == model.NoSSCC {
 			continue
 		}
 		if first, ok := seen[u.SSCC]; ok && u.At.Line > 0 {
-			m.Warn("sscc-repeated", u.At, "SSCC %s already occurs in line %d", Shorten(u.SSCC), units[first].At.Line)
+			m.Warn("sscc-repeated", u.At, "SSCC %s already occurs in line %d", model.Shorten(u.SSCC), units[first].At.Line)
 			continue
 		} else if ok {
-			m.Warn("sscc-repeated", u.At, "SSCC %s already occurs in segment %d", Shorten(u.SSCC), units[first].At.Segment)
+			m.Warn("sscc-repeated", u.At, "SSCC %s already occurs in segment %d", model.Shorten(u.SSCC), units[first].At.Segment)
 			continue
 		}
 		seen[u.SSCC] = i

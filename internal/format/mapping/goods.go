@@ -227,7 +227,7 @@ func (t *tracing) isKnown(sscc string) bool {
 }
 
 func (t *tracing) batch(qualifier, number string) {
-	if len(number) <= MaxIndexed && (t.owner.Line == 0 || number != t.Doc.Lines[t.owner.Line-1].Batch) {
+	if len(number) <= model.MaxIndexed && (t.owner.Line == 0 || number != t.Doc.Lines[t.owner.Line-1].Batch) {
 		t.batches = append(t.batches, model.Reference{Role: RoleBatch, Qualifier: Repeatable(qualifier), Number: number})
 	}
 }
@@ -259,7 +259,7 @@ func (t *tracing) reportDoubts() {
 	for _, x := range t.doubts {
 		if t.owner = x.owner; !t.isKnown(model.TrimSSCC(x.value)) && !slices.Contains(reported, x.reason) {
 			reported = append(reported, x.reason)
-			t.Note("value-unmapped", t.location(), "%q %s, so a search by SSCC will not find it", Shorten(x.value), x.reason)
+			t.Note("value-unmapped", t.location(), "%q %s, so a search by SSCC will not find it", model.Shorten(x.value), x.reason)
 		}
 	}
 }
@@ -382,7 +382,7 @@ func (m *State) GoodsReference(kind ValueKind, declared bool, qualifier, value s
 		return r, false
 	case kind == LabelValue && (declared || m.Doc.Class == model.ClassDespatch) && model.ValidSSCC(model.TrimSSCC(value)):
 		r.Role = roleLabel
-	case kind != BatchValue || !declared || len(value) > MaxIndexed:
+	case kind != BatchValue || !declared || len(value) > model.MaxIndexed:
 		return r, false
 	}
 	m.foundValues++

@@ -1,21 +1,6 @@
 package mapping
 
-import "unicode/utf8"
-
-// Shorten truncates a partner's value for use in a finding.
-func Shorten(s string) string {
-	if len(s) <= 40 {
-		return s
-	}
-	cut := 40
-	for cut > 0 && !utf8.RuneStart(s[cut]) {
-		cut--
-	}
-	return s[:cut] + "…"
-}
-
-// MaxIndexed bounds, in bytes, what goes into an index.
-const MaxIndexed = 140
+import "github.com/edigw/edigw/internal/doc/model"
 
 const hexDigits = "0123456789abcdef"
 
@@ -38,7 +23,7 @@ func AppendJSON(dst []byte, s string) []byte {
 // Repeatable returns a value that is to be copied into any number of entries, or "" if it is too long for a code or an
 // identifier. Otherwise a small payload could expand to gigabytes.
 func Repeatable(value string) string {
-	if len(value) > MaxIndexed {
+	if len(value) > model.MaxIndexed {
 		return ""
 	}
 	return value

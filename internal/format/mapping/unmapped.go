@@ -49,7 +49,7 @@ func (m *State) ReportUnmapped(kind ValueKind, name, value string, at edi.Locati
 		report = m.Warn
 	}
 	report("value-unmapped", at, "%s is %q, which looks like %s, but no field holds it; such values are stored in the "+
-		"\"unmapped\" list", name, Shorten(value), kind)
+		"\"unmapped\" list", name, model.Shorten(value), kind)
 }
 
 type unmappedName struct {

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/roles"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -44,9 +44,9 @@ func readWith(t *testing.T, text string, settings roles.Settings) *model.Documen
 func readXMLWith(t *testing.T, text string, by *mapping.Reading) (d *model.Document) {
 	t.Helper()
 	p, f := edi.Bytes([]byte(text)), formats.XML()
-	ic, err := f.Split(p, 0, gateway.Reading{})
+	ic, err := f.Split(p, 0, codec.Reading{})
 	if err == nil {
-		err = f.Scan(p, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
+		err = f.Scan(p, ic, codec.Reading{}, func(i int, b *edi.Body) error {
 			d, _ = readers.Map(ic, i, b, by)
 			return nil
 		})

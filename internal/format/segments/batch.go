@@ -146,7 +146,7 @@ func settleBatches(l *model.Line) {
 type markings map[int][]model.Batch
 
 func (k *markings) add(node int, b model.Batch) {
-	if node == 0 || len(b.Number) > mapping.MaxIndexed {
+	if node == 0 || len(b.Number) > model.MaxIndexed {
 		return
 	}
 	if *k == nil {

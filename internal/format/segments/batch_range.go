@@ -22,12 +22,12 @@ func (m *reader) batchRange(from, to string, at edi.Location) {
 	prefix, first, last, ok := countingRange(from, to)
 	if !ok {
 		m.Note("value-unmapped", at, "the batch range %q to %q cannot be enumerated, so a search finds only these two numbers",
-			mapping.Shorten(from), mapping.Shorten(to))
+			model.Shorten(from), model.Shorten(to))
 		return
 	}
 	if last-first-1 > uint64(maxrangeBatches-m.rangeBatches) {
 		m.Warn("value-unmapped", at, "the batch range %q to %q exceeds the limit of %d numbers per message, so a search "+
-			"finds only its first and last number", mapping.Shorten(from), mapping.Shorten(to), maxrangeBatches)
+			"finds only its first and last number", model.Shorten(from), model.Shorten(to), maxrangeBatches)
 		return
 	}
 	for n := first + 1; n < last; n++ {
@@ -39,7 +39,7 @@ func (m *reader) batchRange(from, to string, at edi.Location) {
 // countingRange splits two values that differ only in an ascending number at their end.
 func countingRange(from, to string) (prefix string, first, last uint64, ok bool) {
 	prefix = strings.TrimRight(from, "0123456789")
-	if len(to) > mapping.MaxIndexed || prefix != strings.TrimRight(to, "0123456789") {
+	if len(to) > model.MaxIndexed || prefix != strings.TrimRight(to, "0123456789") {
 		return "", 0, 0, false
 	}
 	first, err := strconv.ParseUint(from[len(prefix):], 10, 64)

@@ -51,14 +51,14 @@ func (m *desadv) tellKin(all []kin) {
 		k, p := all[at], &m.Doc.Packages[m.nodes[at]-1]
 		switch at++; k.tie {
 		case tieBehind:
-			m.Note("package-order", s.Location(2, 1), "parent package %s occurs after this package", mapping.Shorten(p.HierarchyParent))
+			m.Note("package-order", s.Location(2, 1), "parent package %s occurs after this package", model.Shorten(p.HierarchyParent))
 		case tieMissing:
-			m.Warn("package-parent", s.Location(2, 1), "parent package %s does not exist", mapping.Shorten(p.HierarchyParent))
+			m.Warn("package-parent", s.Location(2, 1), "parent package %s does not exist", model.Shorten(p.HierarchyParent))
 		case tieLoop:
-			m.Warn("package-parent", s.Location(2, 1), "circular package hierarchy: parent %s is this package or one of its descendants", mapping.Shorten(p.HierarchyParent))
+			m.Warn("package-parent", s.Location(2, 1), "circular package hierarchy: parent %s is this package or one of its descendants", model.Shorten(p.HierarchyParent))
 		}
 		if k.again {
-			m.Warn("package-repeated", s.Location(1, 1), "package %s occurs more than once", mapping.Shorten(p.HierarchyID))
+			m.Warn("package-repeated", s.Location(1, 1), "package %s occurs more than once", model.Shorten(p.HierarchyID))
 		}
 	}
 }
@@ -223,7 +223,7 @@ func (m *desadv) identity(kind, from, to string, s *segment, e int) {
 	// AW is the package's own SSCC, unless it already has a label: VDA 4987 then lists the contained packages.
 	listsContents := kind == "AW" && m.Line == nil && m.PackageAt > 0 && m.labelled == m.PackageAt
 	sscc := model.TrimSSCC(from)
-	isSSCC := len(sscc) <= mapping.MaxIndexed && (kind == "BJ" || (kind == "ML" || kind == "SS") && model.ValidSSCC(sscc)) ||
+	isSSCC := len(sscc) <= model.MaxIndexed && (kind == "BJ" || (kind == "ML" || kind == "SS") && model.ValidSSCC(sscc)) ||
 		kind == "AW" && !listsContents && len(sscc) == 18 && model.IsDigits(sscc)
 	switch {
 	case m.Line != nil:

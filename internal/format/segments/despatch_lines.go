@@ -55,10 +55,10 @@ func (m *reader) checkSubLines() {
 		case l.SubOf == "":
 		case parent.count > 1:
 			m.WarnOfLine("quantity-ambiguous", i, "it is a sub-line of line %s, but %d lines have that number",
-				mapping.Shorten(l.SubOf), parent.count)
+				model.Shorten(l.SubOf), parent.count)
 		case parent.count == 0 || parent.first >= i:
 			m.WarnOfLine("quantity-ambiguous", i, "it is a sub-line of line %s, but no earlier line has that number",
-				mapping.Shorten(l.SubOf))
+				model.Shorten(l.SubOf))
 		case namesNoItem(l) || itemOfLine(l).matches(itemOfLine(&lines[parent.first])):
 			b := parts[parent.first]
 			b.add(partKind{tag: "LIN"}, measured{l.Quantity, l.Unit})

@@ -41,7 +41,7 @@ func mapGeneric(ic *edi.Interchange, i int, b *edi.Body, checkOnly bool) (*model
 		s.read.exempt = true // Segments holds everything
 		if s.tag == "BGM" && !begun {
 			begun = true
-			if d.Number = model.TrimBlanks(s.get(2, 1)); len(d.Number) > mapping.MaxIndexed {
+			if d.Number = model.TrimBlanks(s.get(2, 1)); len(d.Number) > model.MaxIndexed {
 				m.Warn("document-number-too-long", s.Location(2, 1), "the document number is %d bytes long, which is too long to "+
 					"index; it is stored only in the segments", len(d.Number))
 				d.Number = ""

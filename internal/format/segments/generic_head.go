@@ -6,7 +6,6 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/roles"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // maxGenericOrders bounds the orders that are listed for a generic document. Its segments hold all of them.
@@ -30,7 +29,7 @@ func (m *reader) genericX12(s *segment, at int) {
 	switch {
 	case s.tag == "BGM" || s.tag == "BSN": // a generic 856 has always been stored without its number and date
 	case opens && (at == 1 || head.After != "" && at <= 3 && m.Places.Body.Segments[1].Is(head.After)):
-		if number := value(head.Number); d.Number == "" && len(number) <= mapping.MaxIndexed {
+		if number := value(head.Number); d.Number == "" && len(number) <= model.MaxIndexed {
 			d.Number = number
 		}
 		if date := value(head.Date); len(date) == len("CCYYMMDD") || len(date) == len("YYMMDD") {
@@ -58,7 +57,7 @@ func (m *reader) genericPurpose(purpose string) {
 func (m *reader) citeOrder(qualifier, number string) {
 	d := m.Doc
 	listed := d.Detail.References
-	if number == "" || len(number) > mapping.MaxIndexed || len(listed) == maxGenericOrders ||
+	if number == "" || len(number) > model.MaxIndexed || len(listed) == maxGenericOrders ||
 		slices.ContainsFunc(listed, func(r model.Reference) bool { return r.Number == number }) {
 		return
 	}

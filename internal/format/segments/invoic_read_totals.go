@@ -49,7 +49,7 @@ func (m *invoic) total(a model.Amount, at edi.Location) {
 		t.Amount.Amount = model.Add(t.Amount.Amount, a.Amount)
 	case rank == t.rank:
 		at.Component = 1
-		m.Warn("total-repeated", at, "MOA+%s occurs more than once; the first is used", mapping.Shorten(a.Qualifier))
+		m.Warn("total-repeated", at, "MOA+%s occurs more than once; the first is used", model.Shorten(a.Qualifier))
 		*rest = append(*rest, a)
 	default:
 		if t.rank > 0 {
@@ -205,7 +205,7 @@ func (m *invoic) checkHeaderCurrency() {
 		declared := slices.ContainsFunc(m.invoice.Currencies, func(c model.Currency) bool { return c.Code == t.Currency })
 		if m.IsForeign(&t.Amount) && !declared && (kind == mapping.TotalPayable || kind == mapping.TotalTaxInclusive) {
 			m.Warn("currency-mismatch", t.at, "MOA+%s in the header is %s %s, but the invoice currency is %s; totals belong "+
-				"after UNS", mapping.Shorten(t.Qualifier), t.Amount.Amount, mapping.Shorten(t.Currency), mapping.Shorten(m.Doc.Currency))
+				"after UNS", model.Shorten(t.Qualifier), t.Amount.Amount, model.Shorten(t.Currency), model.Shorten(m.Doc.Currency))
 			return
 		}
 	}
@@ -223,6 +223,6 @@ func (m *invoic) keepForeignTotals() {
 		kept[kind], t.Role = true, mapping.TotalWords[kind]
 		m.invoice.ForeignTotals = append(m.invoice.ForeignTotals, t.Amount)
 		m.Warn("currency-mismatch", t.at, "MOA+%s is %s %s, but the invoice currency is %s; the amount is stored in foreign_totals instead of totals.%s",
-			mapping.Shorten(t.Qualifier), t.Amount.Amount, mapping.Shorten(t.Currency), mapping.Shorten(m.Doc.Currency), t.Role)
+			model.Shorten(t.Qualifier), t.Amount.Amount, model.Shorten(t.Currency), model.Shorten(m.Doc.Currency), t.Role)
 	}
 }

@@ -61,7 +61,7 @@ func (m *reader) number(s *segment, e, c int) model.Number {
 		if fault.Tolerated {
 			severity = edi.SeverityWarning
 		}
-		m.Report(severity, "invalid-number", fault.Standard, s.Location(e, c), fmt.Sprintf("%q: %s", mapping.Shorten(raw), fault.Text))
+		m.Report(severity, "invalid-number", fault.Standard, s.Location(e, c), fmt.Sprintf("%q: %s", model.Shorten(raw), fault.Text))
 	}
 	return n
 }
@@ -71,7 +71,7 @@ func (m *reader) rate(s *segment, e, c int) (model.Number, string) {
 	raw := s.get(e, c)
 	n, fault := model.ParseNumber(raw)
 	if fault != nil && !fault.Tolerated {
-		m.Warn("invalid-rate", s.Location(e, c), "%q: %s", mapping.Shorten(raw), fault.Text)
+		m.Warn("invalid-rate", s.Location(e, c), "%q: %s", model.Shorten(raw), fault.Text)
 		return model.Number{}, raw
 	}
 	return n, ""
@@ -84,17 +84,17 @@ func (m *reader) date(s *segment) (model.Date, bool) {
 	d.Qualifier, d.Role = qualifier, m.Role(roles.Dates, qualifier)
 	switch fault {
 	case model.DateEmpty:
-		m.Warn("date-empty", s.Location(1, 2), "DTM %s has no date", mapping.Shorten(qualifier))
+		m.Warn("date-empty", s.Location(1, 2), "DTM %s has no date", model.Shorten(qualifier))
 		s.unreadAll()
 		return d, false
 	case model.DateFormat:
-		m.Note("date-format", s.Location(1, 3), "date format %s is not supported; the value is stored as sent", mapping.Shorten(d.Format))
+		m.Note("date-format", s.Location(1, 3), "date format %s is not supported; the value is stored as sent", model.Shorten(d.Format))
 	case model.DateMismatch:
-		m.Warn("date-format", s.Location(1, 2), "%s does not match date format %s, so its format was inferred from its length", mapping.Shorten(d.Raw), d.Format)
+		m.Warn("date-format", s.Location(1, 2), "%s does not match date format %s, so its format was inferred from its length", model.Shorten(d.Raw), d.Format)
 	case model.DateUnlike:
-		m.Note("date-format", s.Location(1, 2), "%q does not match date format %s and is stored as sent", mapping.Shorten(d.Raw), d.Format)
+		m.Note("date-format", s.Location(1, 2), "%q does not match date format %s and is stored as sent", model.Shorten(d.Raw), d.Format)
 	case model.DateImpossible:
-		m.Report(edi.SeverityError, "invalid-date", "12", s.Location(1, 2), fmt.Sprintf("%q is not a valid date in format %s", mapping.Shorten(d.Raw), d.Format))
+		m.Report(edi.SeverityError, "invalid-date", "12", s.Location(1, 2), fmt.Sprintf("%q is not a valid date in format %s", model.Shorten(d.Raw), d.Format))
 		return d, false
 	}
 	return convention.Localise(d, &m.Guide), true

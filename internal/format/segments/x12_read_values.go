@@ -8,7 +8,6 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/roles"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // real reads a number of type R: an explicit decimal point, an optional minus, and
@@ -69,7 +68,7 @@ const expectedNumber = "expected a number; send only the number here, and check 
 	"missing or extra"
 
 func (m *reader) notNumber(s *segment, e int, raw, why string) model.Number {
-	m.Report(edi.SeverityError, "invalid-number", "37", s.Location(e, 1), fmt.Sprintf("%s%02d is %q: %s", s.tag, e, mapping.Shorten(raw), why))
+	m.Report(edi.SeverityError, "invalid-number", "37", s.Location(e, 1), fmt.Sprintf("%s%02d is %q: %s", s.tag, e, model.Shorten(raw), why))
 	return model.Number{}
 }
 
@@ -82,12 +81,12 @@ func (m *reader) dateX12(s *segment, date, clock int) (value string, ok bool) {
 		return "", false
 	}
 	if len(raw) != 8 && len(raw) != 6 {
-		m.Report(edi.SeverityError, "invalid-date", "12", s.Location(date, 1), fmt.Sprintf("%q is not a valid date (CCYYMMDD)", mapping.Shorten(raw)))
+		m.Report(edi.SeverityError, "invalid-date", "12", s.Location(date, 1), fmt.Sprintf("%q is not a valid date (CCYYMMDD)", model.Shorten(raw)))
 		return "", false
 	}
 	value, ok = model.ParseInstant(raw)
 	if !ok {
-		m.Report(edi.SeverityError, "invalid-date", "12", s.Location(date, 1), fmt.Sprintf("%q is not a valid date (CCYYMMDD)", mapping.Shorten(raw)))
+		m.Report(edi.SeverityError, "invalid-date", "12", s.Location(date, 1), fmt.Sprintf("%q is not a valid date (CCYYMMDD)", model.Shorten(raw)))
 		return "", false
 	}
 	if len(raw) == 6 && m.centuries() {
@@ -104,7 +103,7 @@ func (m *reader) dateX12(s *segment, date, clock int) (value string, ok bool) {
 	if instant, fine := model.ParseInstant(full); fine && len(hours) >= 4 {
 		return instant, true
 	}
-	m.Warn("invalid-time", s.Location(clock, 1), "%q is not a valid time (HHMM)", mapping.Shorten(hours))
+	m.Warn("invalid-time", s.Location(clock, 1), "%q is not a valid time (HHMM)", model.Shorten(hours))
 	return value, true
 }
 
@@ -129,17 +128,17 @@ func (m *reader) dtmX12(s *segment) (model.Date, bool) {
 		read, fault := model.ReadDate(d.Raw, format)
 		switch {
 		case format == "":
-			m.Note("date-format", s.Location(5, 1), "date format %s is not supported; the value is stored as sent", mapping.Shorten(d.Format))
+			m.Note("date-format", s.Location(5, 1), "date format %s is not supported; the value is stored as sent", model.Shorten(d.Format))
 		case fault == model.DateUnlike && d.Format != "RD8": // which always had to be one
-			m.Note("date-format", s.Location(6, 1), "%q does not match date format %s and is stored as sent", mapping.Shorten(d.Raw), d.Format)
+			m.Note("date-format", s.Location(6, 1), "%q does not match date format %s and is stored as sent", model.Shorten(d.Raw), d.Format)
 		case fault == model.DateEmpty:
-			m.Warn("date-empty", s.Location(6, 1), "DTM %s has no date", mapping.Shorten(d.Qualifier))
+			m.Warn("date-empty", s.Location(6, 1), "DTM %s has no date", model.Shorten(d.Qualifier))
 		case fault == model.DateUnlike, fault == model.DateImpossible:
-			m.Report(edi.SeverityError, "invalid-date", "12", s.Location(6, 1), fmt.Sprintf("%q is not a valid date in format %s", mapping.Shorten(d.Raw), d.Format))
+			m.Report(edi.SeverityError, "invalid-date", "12", s.Location(6, 1), fmt.Sprintf("%q is not a valid date in format %s", model.Shorten(d.Raw), d.Format))
 			return d, false
 		default:
 			if fault == model.DateMismatch {
-				m.Warn("date-format", s.Location(6, 1), "%s does not match date format %s, so its format was inferred from its length", mapping.Shorten(d.Raw), d.Format)
+				m.Warn("date-format", s.Location(6, 1), "%s does not match date format %s, so its format was inferred from its length", model.Shorten(d.Raw), d.Format)
 			}
 			d.Value, d.End = read.Value, read.End
 		}
@@ -147,7 +146,7 @@ func (m *reader) dtmX12(s *segment) (model.Date, bool) {
 	}
 	var ok bool
 	if d.Value, ok = m.dateX12(s, 2, 3); !ok && d.Raw == "" {
-		m.Warn("date-empty", s.Location(2, 1), "DTM %s has no date", mapping.Shorten(d.Qualifier))
+		m.Warn("date-empty", s.Location(2, 1), "DTM %s has no date", model.Shorten(d.Qualifier))
 	}
 	if !ok {
 		s.unreadAll()

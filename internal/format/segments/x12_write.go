@@ -10,7 +10,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // This file composes the segments that are the same in every X12 transaction set.
@@ -43,7 +42,7 @@ var unitsX12 = sync.OnceValue(func() map[string]string {
 func (c *composer) unit(unit *string) draft.Value {
 	code := cmp.Or(unitsX12()[*unit], *unit)
 	if code != "" && len(code) != 2 {
-		c.problem(unit, draft.NoPlace, "X12 has no equivalent of the unit %q; use a two-character X12 unit, such as EA", mapping.Shorten(*unit))
+		c.problem(unit, draft.NoPlace, "X12 has no equivalent of the unit %q; use a two-character X12 unit, such as EA", model.Shorten(*unit))
 	}
 	return derived(unit, code)
 }
@@ -65,7 +64,7 @@ func (c *composer) purpose() draft.Value {
 	code := codeX12(&c.doc.Function, msgtype.FunctionOfX12, "00", "01", "02", "04", "05", "07", "22")
 	if msgtype.FunctionOfX12(code.Text) != c.doc.Function {
 		c.problem(&c.doc.Function, draft.NoPlace, "X12 has no equivalent of the function code %q; use 9 (original), "+
-			"5 (replacement), 1 (cancellation) or 7 (duplicate)", mapping.Shorten(c.doc.Function))
+			"5 (replacement), 1 (cancellation) or 7 (duplicate)", model.Shorten(c.doc.Function))
 	}
 	return code
 }
@@ -309,7 +308,7 @@ func (c *composer) td5s(list []model.Transport) {
 func (c *composer) modeX12(mode *string) draft.Value {
 	code := codeX12(mode, transportMode, "S", "R", "M", "A")
 	if model.IsDigits(code.Text) && len(code.Text) > 1 {
-		c.problem(mode, draft.NoPlace, "X12 has no equivalent of the mode %q; use 10, 20, 30, 40 or an X12 code", mapping.Shorten(*mode))
+		c.problem(mode, draft.NoPlace, "X12 has no equivalent of the mode %q; use 10, 20, 30, 40 or an X12 code", model.Shorten(*mode))
 	}
 	return code
 }

@@ -59,7 +59,7 @@ func (c *composer) transactionType(v *model.Invoice) draft.Value {
 	read := msgtype.TypeOfX12
 	code := codeX12(&c.doc.TypeCode, read, cmp.Or(v.RawType, "DI"), "DI", "CR", "DR", "CI", "CE")
 	if model.IsDigits(code.Text) && len(code.Text) > 2 {
-		c.problem(&c.doc.TypeCode, draft.NoPlace, "X12 has no equivalent of the type %s; use 380, 381, 383, 385 or 262", mapping.Shorten(code.Text))
+		c.problem(&c.doc.TypeCode, draft.NoPlace, "X12 has no equivalent of the type %s; use 380, 381, 383, 385 or 262", model.Shorten(code.Text))
 	}
 	code.Text = cmp.Or(code.Text, "DI")
 	return code
@@ -196,7 +196,7 @@ func (c *composer) ctps(list []model.Price) {
 func (c *composer) exemptionCode(category *string) draft.Value {
 	code := codeX12(category, taxCategory, "0", "1", "2")
 	if taxCategory(code.Text) != *category {
-		c.problem(category, draft.NoPlace, "X12 has no equivalent of the tax category %q; use S, E or G, or omit it", mapping.Shorten(*category))
+		c.problem(category, draft.NoPlace, "X12 has no equivalent of the tax category %q; use S, E or G, or omit it", model.Shorten(*category))
 	}
 	return code
 }
@@ -233,7 +233,7 @@ func (c *composer) sacs(list []model.AllowanceCharge, taxType string) {
 		code := codeX12(&a.Code, chargeCode, "D240", "D500", "G760", "G830", "C310")
 		if code.Text = cmp.Or(code.Text, "ZZZZ"); len(code.Text) != 4 { // ZZZZ: mutually defined
 			c.problem(&a.Code, draft.NoPlace, "X12 has no equivalent of the code %q; use 95, FC, HD, SU, SAA or a "+
-				"four-character SAC02 code, or omit it", mapping.Shorten(a.Code))
+				"four-character SAC02 code, or omit it", model.Shorten(a.Code))
 		}
 		c.add(a, "SAC", kind, code, "", "", c.cents(&a.Amount), onlyIf(a.Percent.Valid(), "Z"), &a.Percent, &a.Rate,
 			c.unit(&a.RateUnit), &a.Quantity, "", codeX12(&a.Settlement, settlement, "0"+a.Settlement), &a.Reference, "", &a.Reason)

@@ -224,7 +224,7 @@ func (m *x850) ack(s *segment) {
 	}
 	switch status := m.schedule.Status; {
 	case status == "":
-		m.Warn("status-unknown", s.Location(1, 1), "line status %q is unknown, so its quantity does not count as confirmed", mapping.Shorten(code))
+		m.Warn("status-unknown", s.Location(1, 1), "line status %q is unknown, so its quantity does not count as confirmed", model.Shorten(code))
 	case l.Detail.Status == "":
 		l.Detail.Status = status
 	case l.Detail.Status != status:

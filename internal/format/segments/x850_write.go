@@ -8,7 +8,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/roles"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // x850 composes an 850.
@@ -58,7 +57,7 @@ func (c *composer) x850() {
 func (c *composer) orderTypeCode(o *model.Order) draft.Value {
 	code := codeX12(&c.doc.TypeCode, orderType, cmp.Or(o.RawType, "SA"), "SA", "BK", "RO", "RL", "CN")
 	if code.Text = cmp.Or(code.Text, "SA"); len(code.Text) != 2 { // SA: stand-alone order
-		c.problem(&c.doc.TypeCode, draft.NoPlace, "X12 has no equivalent of the type %s; use 220, 221, 224, 226 or 227", mapping.Shorten(code.Text))
+		c.problem(&c.doc.TypeCode, draft.NoPlace, "X12 has no equivalent of the type %s; use 220, 221, 224, 226 or 227", model.Shorten(code.Text))
 	}
 	return code
 }

@@ -222,7 +222,7 @@ func (m *x856) shipmentStatus(s *segment, wholeLine bool) {
 	switch status := itemStatus(code); {
 	case code == "":
 	case status == "":
-		m.Warn("status-unknown", s.Location(8, 1), "line status %q is unknown; the quantity counts as despatched", mapping.Shorten(code))
+		m.Warn("status-unknown", s.Location(8, 1), "line status %q is unknown; the quantity counts as despatched", model.Shorten(code))
 	case wholeLine:
 		mapping.SetDespatchStatus(m.current(), status)
 	case mapping.WithholdsGoods(status):
@@ -324,7 +324,7 @@ func (m *x856) linkComponents(i int, u *levelGoods) {
 func (m *x856) orderFromPart(i int, order string, owner *levelGoods) {
 	l := &m.Doc.Lines[i]
 	if l.OrderReference = cmp.Or(l.OrderReference, order); l.OrderReference != order && !owner.scattered {
-		m.WarnOfLine("quantity-ambiguous", i, "it cites order %s, but a level below it cites order %s", mapping.Shorten(l.OrderReference), mapping.Shorten(order))
+		m.WarnOfLine("quantity-ambiguous", i, "it cites order %s, but a level below it cites order %s", model.Shorten(l.OrderReference), model.Shorten(order))
 	}
 }
 

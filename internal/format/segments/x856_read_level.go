@@ -152,14 +152,14 @@ func (m *x856) openLevel(s *segment) {
 	}
 	m.opened++
 	m.at = m.opened
-	l, of, kind := &m.levels[m.at-1], m.kin[m.at-1], mapping.Shorten(s.get(3, 1))
+	l, of, kind := &m.levels[m.at-1], m.kin[m.at-1], model.Shorten(s.get(3, 1))
 	switch {
 	case of.tie == tieBehind:
-		m.Note("level-order", s.Location(2, 1), "parent level %s occurs after this level", mapping.Shorten(parentID))
+		m.Note("level-order", s.Location(2, 1), "parent level %s occurs after this level", model.Shorten(parentID))
 	case of.tie == tieMissing:
-		m.Warn("level-parent", s.Location(2, 1), "parent level %s does not exist; the position of this level was inferred from its level code %s", mapping.Shorten(parentID), kind)
+		m.Warn("level-parent", s.Location(2, 1), "parent level %s does not exist; the position of this level was inferred from its level code %s", model.Shorten(parentID), kind)
 	case of.tie == tieLoop:
-		m.Warn("level-parent", s.Location(2, 1), "parent level %s is the level itself or one of its descendants; the position of this level was inferred from its level code %s", mapping.Shorten(parentID), kind)
+		m.Warn("level-parent", s.Location(2, 1), "parent level %s is the level itself or one of its descendants; the position of this level was inferred from its level code %s", model.Shorten(parentID), kind)
 	case l.inferred: // QUIRK: HL02 is left out by senders whose order of levels says it all.
 		report := m.Warn
 		if m.structured { // HL02 is optional, and the declared structure leaves no doubt
@@ -183,7 +183,7 @@ func (m *x856) openLevel(s *segment) {
 	}
 	m.openGoodsOfLevel(s)
 	if of.again {
-		m.Warn("level-repeated", s.Location(1, 1), "level %s occurs more than once", mapping.Shorten(id))
+		m.Warn("level-repeated", s.Location(1, 1), "level %s occurs more than once", model.Shorten(id))
 	}
 }
 
@@ -368,7 +368,7 @@ func (m *x856) mark(kind, from, to string, s *segment, e int) {
 	labelled := marksSSCC(kind)
 	isSSCC := labelled && len(sscc) == 18 && model.IsDigits(sscc)
 	if p != nil && m.levels[m.at-1].labels == 0 && m.Line == nil { // a package's own label is checked even if it is malformed
-		isSSCC = labelled && len(sscc) <= mapping.MaxIndexed
+		isSSCC = labelled && len(sscc) <= model.MaxIndexed
 	}
 	switch {
 	case m.Line != nil:

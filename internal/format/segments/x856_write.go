@@ -8,7 +8,6 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // x856Composer holds the state of the hierarchy of an 856: shipment, orders, packages, items and lots.
@@ -165,7 +164,7 @@ func (w *x856Composer) td1(source any, kind *string, count draft.Value, weight *
 	code := codeX12(kind, packageTypeOf, "CTN", "PLT", "BOX", "BAG", "CAS", "DRM", "ROL")
 	if code.Text != "" && (len(code.Text) < 3 || model.IsDigits(code.Text)) {
 		w.problem(kind, draft.NoPlace, "X12 has no equivalent of the package type %q; use PX (pallet), CT, BX, BG, CS, "+
-			"DR, RO or an X12 packaging code", mapping.Shorten(*kind))
+			"DR, RO or an X12 packaging code", model.Shorten(*kind))
 	}
 	volume, net := measureWith(measures, "TD1", "VOL"), measureWith(measures, "TD1", "N")
 	if code.Text+count.Text != "" || weight.Valid() || volume.Value.Valid() {

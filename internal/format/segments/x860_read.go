@@ -52,7 +52,7 @@ func (m *x850) poc(s *segment) {
 	if d.Action == "" {
 		d.Action = "x12:" + code
 		m.Warn("status-unknown", s.Location(2, 1), "change type %q with these quantities has no certain meaning, so the new "+
-			"quantity of the line is unknown; ask the partner to send it in both POC03 and POC04", mapping.Shorten(code))
+			"quantity of the line is unknown; ask the partner to send it in both POC03 and POC04", model.Shorten(code))
 	} else {
 		s.code(2, 1, "AI", "DI", "NC", "CA", "PC", "PQ", "QI", "QD")
 	}

@@ -101,7 +101,7 @@ func (m *reader) ublType() {
 	case credit && !model.IsCreditType(d.TypeCode):
 		if !slices.Contains(m.Profile.CreditTypes, d.TypeCode) {
 			m.Warn("type-unknown", e.Location(), "%s is not a credit note type, so the CreditNote is stored with type 381",
-				mapping.Shorten(d.TypeCode))
+				model.Shorten(d.TypeCode))
 		}
 		m.Invoice.RawType = cmp.Or(m.Invoice.RawType, d.TypeCode)
 		d.TypeCode = usual

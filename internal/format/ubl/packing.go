@@ -133,7 +133,7 @@ func (m *ublDespatch) packageFor(e edi.Element, id string, parent int) int {
 // setSSCC gives a package the SSCC in e, unless it has another. It reports whether the package now has that SSCC.
 func (m *ublDespatch) setSSCC(at int, e edi.Element) bool {
 	p, sscc := &m.Doc.Packages[at-1], model.TrimSSCC(e.Token())
-	if sscc == "" || len(sscc) > mapping.MaxIndexed || p.SSCC != "" && p.SSCC != sscc {
+	if sscc == "" || len(sscc) > model.MaxIndexed || p.SSCC != "" && p.SSCC != sscc {
 		return false
 	}
 	if p.SSCC == "" {
@@ -149,7 +149,7 @@ func (m *ublDespatch) setSSCC(at int, e edi.Element) bool {
 
 // label reads an SSCC that is not the identifier of a unit, and returns the position of its package, or 0.
 func (m *ublDespatch) label(e edi.Element, parent int) int {
-	if e.Text() == "" || len(e.Text()) > mapping.MaxIndexed {
+	if e.Text() == "" || len(e.Text()) > model.MaxIndexed {
 		return 0
 	}
 	at := m.packageFor(e, e.Token(), parent)

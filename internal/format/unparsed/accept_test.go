@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/unparsed"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
@@ -25,7 +26,7 @@ import (
 func passes(t testing.TB, text string) bool {
 	t.Helper()
 	p := edi.Bytes([]byte(text))
-	u, err := gateway.Unwrap(p, formats.All(nil), gateway.Reading{})
+	u, err := gateway.Unwrap(p, formats.All(nil), codec.Reading{})
 	if edi.AsError(err) != nil {
 		return false
 	}
@@ -35,7 +36,7 @@ func passes(t testing.TB, text string) bool {
 	defer u.Close()
 	var findings []*edi.Error
 	found := false
-	err = u.Walk(func(_ *gateway.Format, _ *edi.Interchange, fault *edi.Error) error {
+	err = u.Walk(func(_ *codec.Format, _ *edi.Interchange, fault *edi.Error) error {
 		found, findings = found || fault == nil, append(findings, fault)
 		return nil
 	})

@@ -98,7 +98,7 @@ func (m *State) CheckType(e edi.Element) {
 	case msgtype.EffectOf(code) != msgtype.Unknown, m.Ruled && slices.Contains(m.Profile.InvoiceTypes, code):
 	case code != "":
 		m.Warn("type-unknown", e.Location(), "the type %q is not a known invoice or credit note type, so it is unclear "+
-			"whether the document is a debit or a credit", mapping.Shorten(code))
+			"whether the document is a debit or a credit", model.Shorten(code))
 	case !m.Ruled || !m.Profile.Adopts("BR-04"):
 		m.Warn("type-missing", e.Location(), "the invoice has no type code")
 	}

@@ -92,8 +92,8 @@ func (m *State) Total(kind mapping.TotalKind, e edi.Element) model.Number {
 		return n
 	}
 	m.Invoice.ForeignTotals = append(m.Invoice.ForeignTotals, model.Amount{Role: mapping.TotalWords[kind], Amount: n, Currency: m.OwnCurrency(e)})
-	m.Warn("currency-mismatch", e.Location(), "%s is in %s, but the document currency is %s", e.Name(), mapping.Shorten(currency),
-		mapping.Shorten(m.Doc.Currency))
+	m.Warn("currency-mismatch", e.Location(), "%s is in %s, but the document currency is %s", e.Name(), model.Shorten(currency),
+		model.Shorten(m.Doc.Currency))
 	return model.Number{}
 }
 
@@ -208,7 +208,7 @@ func (m *State) Attach(s *model.Supporting, e edi.Element) {
 	s.File, s.MediaType = m.Attr(e, "filename"), m.Attr(e, "mimeCode")
 	switch {
 	case !file.Valid:
-		m.Warn("attachment-invalid", e.Location(), "the attachment %q is not valid base64", mapping.Shorten(cmp.Or(s.File, s.ID)))
+		m.Warn("attachment-invalid", e.Location(), "the attachment %q is not valid base64", model.Shorten(cmp.Or(s.File, s.ID)))
 	case file.Size > 0:
 		s.Attachment, s.Size, s.SHA256 = file.Number, file.Size, hex.EncodeToString(file.SHA256[:])
 	}
@@ -225,9 +225,9 @@ func (m *State) SetNumber(e edi.Element) {
 		}
 		m.Report(edi.SeverityError, "document-number-missing", "", cmp.Or(e, m.Root).Location(),
 			"the document has no number (the "+name+" element, in the namespace that the syntax requires)")
-	case len(d.Number) > mapping.MaxIndexed:
+	case len(d.Number) > model.MaxIndexed:
 		m.Report(edi.SeverityError, "document-number-too-long", "", e.Location(),
-			fmt.Sprintf("the document number has %d bytes; the limit is %d", len(d.Number), mapping.MaxIndexed))
+			fmt.Sprintf("the document number has %d bytes; the limit is %d", len(d.Number), model.MaxIndexed))
 	}
 }
 

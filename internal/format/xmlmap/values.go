@@ -9,7 +9,6 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // First takes the text of e for a field that is still empty. If the field has another value, e remains unmapped.
@@ -115,7 +114,7 @@ func (m *State) Decimal(e edi.Element) model.Number {
 	n, ok := ParseDecimal(text)
 	if !ok {
 		m.invalid("invalid-number", e, fmt.Sprintf("%s is %q; expected a number of at most "+
-			"%d digits with a decimal point and no thousands separators, such as 1234.50", e.Name(), mapping.Shorten(text), model.MaxDigits))
+			"%d digits with a decimal point and no thousands separators, such as 1234.50", e.Name(), model.Shorten(text), model.MaxDigits))
 	}
 	return n
 }
@@ -147,7 +146,7 @@ func (m *State) Amount(e edi.Element, path ...string) model.Number {
 	e = m.One(e, path...)
 	if currency := m.Foreign(e); currency != "" {
 		m.Warn("currency-mismatch", e.Location(), "%s is in %s, but the document currency is %s", e.Name(),
-			mapping.Shorten(currency), mapping.Shorten(m.Doc.Currency))
+			model.Shorten(currency), model.Shorten(m.Doc.Currency))
 	}
 	return m.Decimal(e)
 }
@@ -160,7 +159,7 @@ func (m *State) Charges(group, indicator edi.Element) bool {
 	case "false", "0":
 	default:
 		m.Report(edi.SeverityError, "invalid-indicator", "", cmp.Or(indicator, group).Location(),
-			fmt.Sprintf("ChargeIndicator is %q; expected true for a charge or false for an allowance", mapping.Shorten(text)))
+			fmt.Sprintf("ChargeIndicator is %q; expected true for a charge or false for an allowance", model.Shorten(text)))
 	}
 	return false
 }
@@ -199,7 +198,7 @@ func (m *State) Day(e edi.Element, role string) (model.Date, bool) {
 	if m.binding.CodedDates {
 		form = `YYYYMMDD with format="102"`
 	}
-	m.invalid("invalid-date", e, fmt.Sprintf("%s is %q; expected a valid date as %s", d.Qualifier, mapping.Shorten(d.Raw), form))
+	m.invalid("invalid-date", e, fmt.Sprintf("%s is %q; expected a valid date as %s", d.Qualifier, model.Shorten(d.Raw), form))
 	return d, false
 }
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // An imported document is only a set of digests, so it cannot be compared. A message that has its exact key is
@@ -115,7 +115,7 @@ func (x *message) genericProfile() (p model.Profile, ok bool) {
 // Earlier releases imported no resemblance keys, so this is the only other spelling that finds their numbers.
 func (x *message) plainProfile() (p model.Profile, differs bool) {
 	p = x.profile
-	p.Number = documents.NumberForms(p.Number)[0]
+	p.Number = docnumber.IndexForms(p.Number)[0]
 	if x.class().Payable && msgtype.EffectOf(p.TypeCode) == msgtype.Debit {
 		p.TypeCode = "380"
 	}

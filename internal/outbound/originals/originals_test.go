@@ -14,7 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/testkit"
@@ -90,8 +90,8 @@ func TestUnknownFormatIsDeliveredWhole(t *testing.T) {
 	r.subscribe(outbox.Spec{})
 	text := interchange("1", invoic(1, 1)) + "\n"
 	r.Receive("acme", "", text)
-	r.Gateway.Formats = []gateway.Format{{Name: "whole", Leads: func([]byte) bool { return true },
-		Split: func(p *edi.Payload, _ int64, _ gateway.Reading) (*edi.Interchange, error) {
+	r.Gateway.Formats = []codec.Format{{Name: "whole", Leads: func([]byte) bool { return true },
+		Split: func(p *edi.Payload, _ int64, _ codec.Reading) (*edi.Interchange, error) {
 			return &edi.Interchange{Syntax: "whole", Length: p.Size()}, nil
 		}}}
 	r.MustExec(`update delivery set filename = '..\stock list.CSV'`)

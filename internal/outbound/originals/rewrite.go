@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/excerpt"
 	"github.com/edigw/edigw/internal/store/outbox"
 )
@@ -33,7 +34,7 @@ func (r Reader) rewrite(ctx context.Context, s *stored, posting *outbox.Posting)
 }
 
 // rewriteAs returns nil if the reading does not yield the messages that were recorded.
-func (r Reader) rewriteAs(ctx context.Context, s *stored, o gateway.Reading, indexes []int) (*gateway.Spooled, error) {
+func (r Reader) rewriteAs(ctx context.Context, s *stored, o codec.Reading, indexes []int) (*gateway.Spooled, error) {
 	f, ic, err := s.envelope(r.Gateway.Formats, o)
 	if ic == nil {
 		return nil, err
@@ -71,22 +72,22 @@ func (r Reader) rewriteAs(ctx context.Context, s *stored, o gateway.Reading, ind
 }
 
 // reserve waits for the memory that scanning ic needs.
-func (r Reader) reserve(ctx context.Context, f *gateway.Format, p *edi.Payload, ic *edi.Interchange) (release func(), err error) {
-	var extent gateway.Extent
+func (r Reader) reserve(ctx context.Context, f *codec.Format, p *edi.Payload, ic *edi.Interchange) (release func(), err error) {
+	var extent codec.Extent
 	if f.Measure != nil {
 		if extent, err = f.Measure(p, ic); err != nil {
 			return nil, err
 		}
 	}
-	return r.Gateway.ReserveRead(ctx, extent.StreamedMemory(ic), true)
+	return r.Gateway.ReserveRead(ctx, gateway.StreamedMemory(extent, ic), true)
 }
 
-func scan(f *gateway.Format, p *edi.Payload, ic *edi.Interchange, o gateway.Reading) error {
+func scan(f *codec.Format, p *edi.Payload, ic *edi.Interchange, o codec.Reading) error {
 	return f.Scan(p, ic, o, func(int, *edi.Body) error { return nil })
 }
 
 // verify reads an excerpt back, and checks that it is a complete interchange with the given number of messages.
-func (r Reader) verify(p *edi.Payload, o gateway.Reading, messages int) error {
+func (r Reader) verify(p *edi.Payload, o codec.Reading, messages int) error {
 	f, ic, err := split(p, 0, r.Gateway.Formats, o)
 	if err == nil && ic != nil {
 		err = scan(f, p, ic, o)

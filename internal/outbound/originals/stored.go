@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/store/journal"
 )
@@ -59,7 +60,7 @@ var errNotAlone = errors.New("the payload has other data")
 
 // isAlone reports whether the buffer is a plain file with nothing but the interchange, padding and harmless text. The
 // stored payload of a container is not: it consists of the received bytes, followed by the files that were in them.
-func (s *stored) isAlone(formats []gateway.Format) (bool, error) {
+func (s *stored) isAlone(formats []codec.Format) (bool, error) {
 	p, end := s.spooled.Payload, s.offset+s.variant.Length
 	before, errBefore := p.Slice(0, s.offset)
 	after, errAfter := p.Slice(end, p.Size()-end)
@@ -73,7 +74,7 @@ func (s *stored) isAlone(formats []gateway.Format) (bool, error) {
 		return false, err
 	}
 	found := false
-	err := gateway.Walk(p, formats, gateway.Reading{}, func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	err := gateway.Walk(p, formats, codec.Reading{}, func(_ *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		switch {
 		case fault == nil && s.is(ic):
 			found = true
@@ -94,14 +95,14 @@ func (s *stored) is(ic *edi.Interchange) bool {
 
 // readings are the ways in which an interchange may have been divided into messages. The partner's settings are not used,
 // because they may have changed since.
-var readings = []gateway.Reading{
+var readings = []codec.Reading{
 	{Tolerance: edi.Tolerance{Structure: edi.StructureIgnored}},
 	{Tolerance: edi.Tolerance{Structure: edi.StructureIgnored, LineWraps: true}},
 	{Tolerance: edi.Tolerance{Structure: edi.StructureIgnored, KeepLineBreaks: true}},
 }
 
 // split reads the envelope of the interchange at the given offset. The results are nil if no format can read it.
-func split(p *edi.Payload, offset int64, formats []gateway.Format, o gateway.Reading) (*gateway.Format, *edi.Interchange, error) {
+func split(p *edi.Payload, offset int64, formats []codec.Format, o codec.Reading) (*codec.Format, *edi.Interchange, error) {
 	_, head, err := edi.Lead(p, offset, 128)
 	if err != nil && err != io.EOF {
 		return nil, nil, err
@@ -119,7 +120,7 @@ func split(p *edi.Payload, offset int64, formats []gateway.Format, o gateway.Rea
 }
 
 // envelope is split for the stored interchange.
-func (s *stored) envelope(formats []gateway.Format, o gateway.Reading) (*gateway.Format, *edi.Interchange, error) {
+func (s *stored) envelope(formats []codec.Format, o codec.Reading) (*codec.Format, *edi.Interchange, error) {
 	f, ic, err := split(s.spooled.Payload.Until(s.offset+s.variant.Length), s.offset, formats, o)
 	if err != nil || ic == nil || !s.is(ic) {
 		return nil, nil, err

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/inbound/admission"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/store/journal"
@@ -82,8 +83,8 @@ func (s *Service) Read(ctx context.Context, m *outbound.Message, each func(index
 		return err
 	}
 	defer func() { _ = text.Close() }() // an unnamed temporary file: there is nothing to recover
-	read := gateway.Reading{Undigested: true}
-	return gateway.Walk(text.Payload, s.Formats, read, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	read := codec.Reading{Undigested: true}
+	return gateway.Walk(text.Payload, s.Formats, read, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			return fault
 		}

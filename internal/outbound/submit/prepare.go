@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/docwrite"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/partners"
@@ -98,7 +99,7 @@ func (j *job) decode(p *edi.Payload) (*edi.Payload, error) {
 	if !slices.Contains(marks, string(head)) && bytes.IndexByte(head, 0) < 0 {
 		return p, nil
 	}
-	decoded, err := gateway.Decode(p, j.Formats, gateway.Reading{})
+	decoded, err := gateway.Decode(p, j.Formats, codec.Reading{})
 	if decoded == nil && (string(head) == marks[1] || string(head) == marks[2]) { // it converts only interchanges
 		decoded, err = j.bareUTF16(p)
 	}

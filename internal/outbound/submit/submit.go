@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/partners"
 )
@@ -38,7 +39,7 @@ type Directory interface {
 type Service struct {
 	Store     *outbound.Store
 	Directory Directory
-	Formats   []gateway.Format
+	Formats   []codec.Format
 	Spool     *gateway.Spool
 	// Reserve grants the memory for validation; see gateway.Gateway.ReserveRead. It may be nil.
 	Reserve func(ctx context.Context, bytes int64, patient bool) (release func(), err error)

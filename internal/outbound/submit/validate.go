@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/outbound"
@@ -38,7 +39,7 @@ func (j *job) validate(ctx context.Context, text *edi.Payload) (*outbound.Prepar
 	in := &outbound.Prepared{Partner: j.partner}
 	list := &documentList{dir: j.Spool.Dir}
 	j.open = append(j.open, list)
-	err = format.Scan(text, ic, gateway.Reading{Guides: j.recipient().Policy.Guides}, func(i int, b *edi.Body) error {
+	err = format.Scan(text, ic, codec.Reading{Guides: j.recipient().Policy.Guides}, func(i int, b *edi.Body) error {
 		if edi.Worst(ic.MessageErrors[i]) >= edi.SeverityError {
 			return nil
 		}
@@ -119,8 +120,8 @@ func mapMessage(p *partners.Partner, ic *edi.Interchange, i int, b *edi.Body) (*
 }
 
 // split returns the only interchange in text. Text around it is an error, because it would not be sent.
-func (j *job) split(text *edi.Payload) (format *gateway.Format, ic *edi.Interchange, err error) {
-	err = gateway.Walk(text, j.Formats, gateway.Reading{}, func(f *gateway.Format, found *edi.Interchange, fault *edi.Error) error {
+func (j *job) split(text *edi.Payload) (format *codec.Format, ic *edi.Interchange, err error) {
+	err = gateway.Walk(text, j.Formats, codec.Reading{}, func(f *codec.Format, found *edi.Interchange, fault *edi.Error) error {
 		switch {
 		case fault != nil && fault.Severity > edi.SeverityNote:
 			fault.Severity = edi.SeverityError
@@ -148,7 +149,7 @@ func endOf(text *edi.Payload, ic *edi.Interchange) (int64, error) {
 }
 
 // reserve waits for the memory that the largest message needs.
-func (s *Service) reserve(ctx context.Context, format *gateway.Format, text *edi.Payload, ic *edi.Interchange) (release func(), err error) {
+func (s *Service) reserve(ctx context.Context, format *codec.Format, text *edi.Payload, ic *edi.Interchange) (release func(), err error) {
 	if s.Reserve == nil || format.Measure == nil || ic.Length < 16<<10 {
 		return func() {}, nil
 	}
@@ -156,7 +157,7 @@ func (s *Service) reserve(ctx context.Context, format *gateway.Format, text *edi
 	if err != nil {
 		return nil, err
 	}
-	return s.Reserve(ctx, extent.StreamedMemory(ic), true)
+	return s.Reserve(ctx, gateway.StreamedMemory(extent, ic), true)
 }
 
 func (j *job) note(list ...*edi.Error) {

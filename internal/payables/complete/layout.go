@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 )
 
@@ -26,16 +26,16 @@ type layout struct {
 // layoutOf scans an interchange. The layout is empty if it cannot be read with the default settings.
 func layoutOf(text []byte) (*layout, error) {
 	all := formats.All(nil)
-	at := slices.IndexFunc(all, func(f gateway.Format) bool { return f.Leads(text) })
+	at := slices.IndexFunc(all, func(f codec.Format) bool { return f.Leads(text) })
 	if at < 0 {
 		return &layout{}, nil
 	}
 	p := edi.Bytes(text)
-	ic, _ := all[at].Split(p, 0, gateway.Reading{}) // a fault that the partner's settings tolerate leaves the offsets valid
+	ic, _ := all[at].Split(p, 0, codec.Reading{}) // a fault that the partner's settings tolerate leaves the offsets valid
 	if ic == nil {
 		return &layout{}, nil
 	}
-	if err := all[at].Scan(p, ic, gateway.Reading{}, func(int, *edi.Body) error { return nil }); err != nil {
+	if err := all[at].Scan(p, ic, codec.Reading{}, func(int, *edi.Body) error { return nil }); err != nil {
 		return nil, fmt.Errorf("scan the interchange: %w", err)
 	}
 	l := &layout{messages: ic.Messages, groups: make([]span, len(ic.Groups))}

@@ -16,8 +16,8 @@ import (
 	"github.com/shopspring/decimal"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -41,16 +41,16 @@ func invoicesIn(t testing.TB, name string, text []byte) []sample {
 func documentsIn(t testing.TB, class, name string, text []byte) (list []sample) {
 	t.Helper()
 	all := formats.All(nil)
-	at := slices.IndexFunc(all, func(f gateway.Format) bool { return f.Leads(text) })
+	at := slices.IndexFunc(all, func(f codec.Format) bool { return f.Leads(text) })
 	for from, p := int64(0), edi.Bytes(text); at >= 0 && from < p.Size(); {
-		ic, fault := all[at].Split(p, from, gateway.Reading{})
+		ic, fault := all[at].Split(p, from, codec.Reading{})
 		if ic == nil || ic.Offset+ic.Length <= from {
 			break
 		}
 		if from = ic.Offset + ic.Length; fault != nil {
 			continue
 		}
-		err := all[at].Scan(p, ic, gateway.Reading{}, func(i int, b *edi.Body) error {
+		err := all[at].Scan(p, ic, codec.Reading{}, func(i int, b *edi.Body) error {
 			if d, _ := readers.Map(ic, i, b, nil); d != nil && d.Class == class {
 				list = append(list, sample{fmt.Sprintf("%s#%d", name, len(list)+1), d,
 					OriginalOf(model.FormatOf(d.MessageType), text[ic.Offset:from])})

@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/billing"
 	"github.com/edigw/edigw/internal/doc/debt"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
@@ -56,8 +57,8 @@ var allFormats = formats.All(nil)
 func (m *memory) receive(payloads ...string) {
 	m.t.Helper()
 	for _, text := range payloads {
-		p, reading := edi.Bytes([]byte(text)), gateway.Reading{}
-		err := gateway.Walk(p, allFormats, reading, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+		p, reading := edi.Bytes([]byte(text)), codec.Reading{}
+		err := gateway.Walk(p, allFormats, reading, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 			if fault != nil {
 				return fault
 			}

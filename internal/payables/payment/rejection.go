@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -56,7 +57,7 @@ func normalNumber(number string) string {
 	if number == "" {
 		return ""
 	}
-	return documents.NumberForms(number)[0]
+	return docnumber.IndexForms(number)[0]
 }
 
 // citedNumbers returns the normalised numbers of the invoices that d credits.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/payment"
@@ -171,9 +172,9 @@ func (s *Responder) load(ctx context.Context, partner string, ids ...uuid.UUID) 
 }
 
 func (s *Responder) evidence(ctx context.Context, p *partners.Partner, x invoice) (*evidence, error) {
-	forms := documents.NumberForms(x.Number)
+	forms := docnumber.IndexForms(x.Number)
 	alike := func(number string) bool {
-		return slices.ContainsFunc(documents.NumberForms(number), func(form string) bool { return slices.Contains(forms, form) })
+		return slices.ContainsFunc(docnumber.IndexForms(number), func(form string) bool { return slices.Contains(forms, form) })
 	}
 	// Read before the documents, so that one that is accepted meanwhile is seen in at least one of the two.
 	review, err := dedup.InReview(ctx, s.Pool, p.ID)

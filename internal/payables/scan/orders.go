@@ -6,9 +6,9 @@ import (
 	"sync"
 
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // This file collects the documents of each purchase order, as the gateway's matching does in its database.
@@ -28,7 +28,7 @@ type purchase struct {
 type citation struct{ partner, class, number string }
 
 func citationsOf(x *item, r chain.Reference) (list []citation) {
-	for _, form := range documents.NumberForms(r.Number) {
+	for _, form := range docnumber.IndexForms(r.Number) {
 		list = append(list, citation{x.supplier.partner, r.Class, form})
 	}
 	return list

@@ -11,8 +11,8 @@ import (
 	"syscall"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 )
 
@@ -44,7 +44,7 @@ type file struct {
 // pass is one reading of the input.
 type pass struct {
 	*scan
-	formats []gateway.Format
+	formats []codec.Format
 
 	// These fields are nil in the first pass. wanted has the items to read again, and nil for each file around them.
 	wanted map[position]*item

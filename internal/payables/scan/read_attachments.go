@@ -7,20 +7,21 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/unwrap"
 )
 
 // readWrapped reads an email, a PDF or another container. An invoice that one email has both as XML and inside a PDF counts
 // once. Any other copy is a repeat, as it would be in a folder.
 func (d *delivery) readWrapped() (err error) {
-	if d.text, err = gateway.Unwrap(d.file.Payload, d.formats, gateway.Reading{}); err != nil {
+	if d.text, err = gateway.Unwrap(d.file.Payload, d.formats, codec.Reading{}); err != nil {
 		return err
 	}
 	defer d.text.Close()
 	files := attachments(d.text.Files())
 	origins := map[*item]int{}
 	read := map[int]bool{}
-	err = d.text.Walk(func(format *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = d.text.Walk(func(format *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			return d.skip(fault)
 		}

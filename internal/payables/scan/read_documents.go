@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/format/unwrap"
@@ -35,7 +36,7 @@ func (p *pass) readDocuments(f file) {
 	d := &delivery{pass: p, file: f, counts: map[string]int{}}
 	container, err := unwrap.StartsWithContainer(f.Payload, nil)
 	if err == nil && !container {
-		err = gateway.Walk(f.Payload, p.formats, gateway.Reading{}, d.readInterchange)
+		err = gateway.Walk(f.Payload, p.formats, codec.Reading{}, d.readInterchange)
 	}
 	if container || errors.Is(err, errWrapped) {
 		d = &delivery{pass: p, file: f, counts: map[string]int{}}
@@ -62,16 +63,16 @@ func (p *pass) readDocuments(f file) {
 	d.commit()
 }
 
-func (d *delivery) readInterchange(format *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+func (d *delivery) readInterchange(format *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 	if fault != nil {
 		return d.skip(fault)
 	}
 	return d.readMessages(format, ic, d.file.Payload, d.file.source)
 }
 
-func (d *delivery) readMessages(format *gateway.Format, ic *edi.Interchange, payload *edi.Payload, source Source) error {
+func (d *delivery) readMessages(format *codec.Format, ic *edi.Interchange, payload *edi.Payload, source Source) error {
 	items, findings := map[int]*item{}, map[int]*edi.Error{}
-	err := format.Scan(payload, ic, gateway.Reading{}, func(i int, body *edi.Body) error {
+	err := format.Scan(payload, ic, codec.Reading{}, func(i int, body *edi.Body) error {
 		at := d.file.at.child(d.messages + i)
 		known := d.wanted[at]
 		if known == nil && !d.first() || !isCompared(ic, i) || firstError(ic.MessageErrors[i]) != nil {

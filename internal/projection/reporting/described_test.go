@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/inbound/held"
 	"github.com/edigw/edigw/internal/store/accounts"
@@ -23,7 +24,7 @@ func (s *site) countScans() *atomic.Int64 {
 	var n atomic.Int64
 	s.Gateway.Formats = slices.Clone(s.Gateway.Formats)
 	for i, f := range s.Gateway.Formats {
-		s.Gateway.Formats[i].Scan = func(p *edi.Payload, ic *edi.Interchange, o gateway.Reading, visit func(int, *edi.Body) error) error {
+		s.Gateway.Formats[i].Scan = func(p *edi.Payload, ic *edi.Interchange, o codec.Reading, visit func(int, *edi.Body) error) error {
 			n.Add(1)
 			return f.Scan(p, ic, o, visit)
 		}

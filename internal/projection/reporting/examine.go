@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/inbound/admission"
@@ -144,7 +145,7 @@ func (x *examination) findOriginals(ctx context.Context, batch []*stopped) error
 	for _, s := range batch {
 		lookups := s.facts.Lookups()
 		if e := s.suspicion.Earlier; e != nil && e.Number != s.facts.Number {
-			lookups = slices.Concat(lookups, documents.NumberForms(e.Number))
+			lookups = slices.Concat(lookups, docnumber.IndexForms(e.Number))
 		}
 		for _, form := range lookups {
 			forms, owners = append(forms, form), append(owners, s)

@@ -9,20 +9,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
-// NumberForms returns the normalised forms of a document number: in upper case, without leading zeros, and with ASCII
-// letters and digits only. Two numbers may be spellings of one if they have a form in common.
-//
-// Most numbers have one form. One like 2026-0815 has two, 20260815 and 2026815, because a respelling may drop either
-// the separator or the zero.
-func NumberForms(number string) []string { return docnumber.IndexForms(number) }
-
-// The expressions of the indexes on NumberForms. The database computes them, so they cover the documents of every
-// release. The second index holds only the numbers that can have a second form.
+// The expressions of the indexes on docnumber.IndexForms. The database computes them, so they cover the documents of
+// every release. The second index holds only the numbers that can have a second form.
 const (
 	joinedNumber = `coalesce(nullif(regexp_replace(regexp_replace(upper(number), '[^A-Z0-9]+', '', 'g'), '(?<![0-9])0+', '', 'g'), ''), '0')`
 	splitNumber  = `regexp_replace(upper(number), '(?<![0-9])0+|[^A-Z0-9]+', '', 'g')`
@@ -50,7 +42,7 @@ type Candidate struct {
 	ValuesHash    int64     // see Row.ValuesHash
 }
 
-// QueueCandidates queues a lookup of the documents of all partners, live or not, that have one of the given NumberForms
+// QueueCandidates queues a lookup of the documents of all partners, live or not, that have one of the given IndexForms
 // or correct a document that has. It calls found with the index of the form, in no particular order, and once for each
 // form that a document has.
 func QueueCandidates(b *pgx.Batch, forms []string, found func(i int, c *Candidate)) {

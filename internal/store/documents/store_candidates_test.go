@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
@@ -28,7 +29,7 @@ func TestDatabaseNormalisesNumbersAsGoDoes(t *testing.T) {
 		}
 		d := &model.Document{ID: uuid.Must(uuid.NewV7()), Class: model.ClassInvoice, Number: string(number)}
 		rows = append(rows, documents.Row{Document: d, State: documents.StateLive})
-		for _, form := range documents.NumberForms(d.Number) {
+		for _, form := range docnumber.IndexForms(d.Number) {
 			forms, owners = append(forms, form), append(owners, d.ID)
 		}
 	}
@@ -38,7 +39,7 @@ func TestDatabaseNormalisesNumbersAsGoDoes(t *testing.T) {
 	}
 	found := make([]bool, len(forms))
 	documents.QueueCandidates(&b, forms, func(i int, c *documents.Candidate) {
-		if found[i] = found[i] || c.ID == owners[i]; !slices.Contains(documents.NumberForms(c.Number), forms[i]) {
+		if found[i] = found[i] || c.ID == owners[i]; !slices.Contains(docnumber.IndexForms(c.Number), forms[i]) {
 			t.Errorf("form %q finds %q", forms[i], c.Number)
 		}
 	})

@@ -10,7 +10,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // Filter selects documents. Partner is required; other empty fields do not restrict the result.
@@ -93,7 +92,7 @@ func (f *Filter) Wide(now time.Time) error {
 		name  string
 		asked bool
 	}{
-		{"order_reference of more than " + strconv.Itoa(mapping.MaxIndexed) + " bytes", len(f.OrderReference) > mapping.MaxIndexed},
+		{"order_reference of more than " + strconv.Itoa(model.MaxIndexed) + " bytes", len(f.OrderReference) > model.MaxIndexed},
 		{"type_code", f.TypeCode != ""},
 		{"supplier", f.Supplier != ""}, {"buyer", f.Buyer != ""}, {"line_order", f.LineOrder != ""}, {"item", f.Item != ""},
 		{"currency", f.Currency != ""}, {"amount_from", f.AmountFrom.Valid()}, {"amount_to", f.AmountTo.Valid()},
@@ -121,7 +120,7 @@ func (f *Filter) indexed() bool {
 
 // ofAnOrder reports whether an order is asked for that the index has.
 func (f *Filter) ofAnOrder() bool {
-	return f.OrderReference != "" && len(f.OrderReference) <= mapping.MaxIndexed
+	return f.OrderReference != "" && len(f.OrderReference) <= model.MaxIndexed
 }
 
 // sifts reports whether there are conditions but those of the key.

@@ -15,7 +15,6 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/testkit/maptest"
 )
 
@@ -184,7 +183,7 @@ func TestOrdersWithLongReferences(t *testing.T) {
 		}, model.ClassGeneric},
 	} {
 		t.Run(name+" is stored, and found within a time", func(t *testing.T) {
-			for order, indexed := range map[string]bool{long: false, long[:mapping.MaxIndexed+1]: false, long[:mapping.MaxIndexed]: true} {
+			for order, indexed := range map[string]bool{long: false, long[:model.MaxIndexed+1]: false, long[:model.MaxIndexed]: true} {
 				_, all := read(t, c.text(order))
 				d := all[0].Doc
 				if d == nil {

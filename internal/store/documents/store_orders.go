@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
@@ -40,7 +39,7 @@ where id = (select min(partner_id) from document where class = 'order' and not t
 }
 
 // OrderIsIndexed reports whether EachCitingOrders can find documents by this order number.
-func OrderIsIndexed(number string) bool { return len(number) <= mapping.MaxIndexed }
+func OrderIsIndexed(number string) bool { return len(number) <= model.MaxIndexed }
 
 // CitingOrders returns the partner's documents of the given classes whose header cites one of the orders. It omits test
 // documents.

@@ -43,7 +43,7 @@ type Row struct {
 
 	Key         uuid.UUID // the document key that the ERP books by; if it is zero, the document's ID serves
 	Lineage     [32]byte  // the stored key that lists the document, if that is not its GuardKey
-	Cited       string    // the first of the NumberForms of the document that it corrects under another number
+	Cited       string    // the first of the IndexForms of the document that it corrects under another number
 	Fingerprint int64     // equal for invoices that differ only in their number; 0 if there is none
 	ValuesHash  int64     // equal for documents that differ only in notation; 0 if it is unknown
 	Links       []int32   // see NumberLookup; nil if every lookup of its number must find it

@@ -8,7 +8,6 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/model"
-	"github.com/edigw/edigw/internal/format/mapping"
 )
 
 // maxCarried is how many packages of one SSCC are looked at, the latest ones.
@@ -63,5 +62,5 @@ cross join lateral (
 // and date.
 func Elsewhere(u model.Unit, number, day string) *edi.Error {
 	return &edi.Error{Code: model.CodeElsewhere, Severity: edi.SeverityNote, Location: u.At,
-		Text: fmt.Sprintf("SSCC %s also occurs in despatch advice %s, dated %s", u.SSCC, mapping.Shorten(number), day)}
+		Text: fmt.Sprintf("SSCC %s also occurs in despatch advice %s, dated %s", u.SSCC, model.Shorten(number), day)}
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -246,7 +247,7 @@ func New(t *testing.T) *Rig {
 		return &api.Outline{Segments: []api.OutlineSegment{{Offset: from, Length: int64(len(first)), Text: []api.OutlineText{{Text: first}}}}}, nil
 	}
 	r.Gateway = &gateway.Gateway{
-		Pool: r.Pool, Formats: []gateway.Format{edifactFormat}, Handlers: readers.Handlers(), Log: log,
+		Pool: r.Pool, Formats: []codec.Format{edifactFormat}, Handlers: readers.Handlers(), Log: log,
 		Senders: r.Directory.BySender, Organisations: r.Directory, MaySpeakFor: r.Directory.MaySpeakFor, IsOurs: r.Directory.IsOurs,
 		ConfigRevision: func() int32 { return int32(r.Directory.Counter()) },
 		Numbers:        &journal.Numbers{Pool: r.Pool}, Later: &journal.Batch{Pool: r.Pool, Log: log, Also: gateway.LastDeliveries},

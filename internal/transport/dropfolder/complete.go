@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/unwrap"
 )
 
@@ -36,8 +37,8 @@ var hasTrailer = map[string]func(*edi.Payload, *edi.Interchange) (bool, error){
 
 // Inspect decodes and splits a file as the gateway would, and examines its last interchange. It parses no messages.
 // An error means that p could not be read.
-func Inspect(p *edi.Payload, formats []gateway.Format) (state Completeness, err error) {
-	reading := gateway.Reading{Undigested: true}
+func Inspect(p *edi.Payload, formats []codec.Format) (state Completeness, err error) {
+	reading := codec.Reading{Undigested: true}
 	if complete, err := unwrap.IsCompletePDF(p); complete || err != nil { // the gateway judges its content
 		return completeIf(complete), err
 	}
@@ -65,7 +66,7 @@ func Inspect(p *edi.Payload, formats []gateway.Format) (state Completeness, err 
 		p = text.Payload
 	}
 	onlyText := true
-	err = text.Walk(func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = text.Walk(func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		switch {
 		case fault != nil && fault.Code == edi.CodeEndMark:
 			return nil

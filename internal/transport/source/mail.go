@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/format/unwrap/email"
 	"github.com/edigw/edigw/internal/store/stagekey"
@@ -199,7 +200,7 @@ func (e *Env) examine(m *mail) (documents bool, problems []string, err error) {
 	if !m.isMIME {
 		return false, []string{"the email has a malformed header, or is not a MIME message"}, nil
 	}
-	text, err := e.Gateway.Unwrap(m.content, gateway.Reading{Undigested: true})
+	text, err := e.Gateway.Unwrap(m.content, codec.Reading{Undigested: true})
 	if fault := edi.AsError(err); fault != nil {
 		return false, []string{fault.Text}, nil
 	}
@@ -211,7 +212,7 @@ func (e *Env) examine(m *mail) (documents bool, problems []string, err error) {
 	}
 	defer func() { _ = text.Close() }() // unlinked files: there is nothing to recover
 	m.parts = text.Files()
-	err = text.Walk(func(_ *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	err = text.Walk(func(_ *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		ofEmail := fault != nil && fault.Value == unwrap.FormatEmail
 		documents = documents || !ofEmail
 		if ofEmail || unwrap.IsUnreadFile(fault) {

@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/unwrap"
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/transport/httpin"
@@ -319,9 +320,9 @@ type ownedInterchange struct {
 func firstInterchange(g *gateway.Gateway, payload *edi.Payload) (first ownedInterchange, err error) {
 	formats := g.Formats
 	walked := payload
-	reading := gateway.Reading{Undigested: true}
+	reading := codec.Reading{Undigested: true}
 	found := errors.New("found")
-	find := func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) (err error) {
+	find := func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) (err error) {
 		refusedPDF := fault != nil && fault.Value == edi.FormatPDF && fault.Severity >= edi.SeverityError
 		if ic.Sender.ID == "" && (ic.Syntax != edi.SyntaxXML || fault != nil) && !refusedPDF {
 			return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/format/codec"
 )
 
 // xmlEncoding finds the encoding in an XML declaration.
@@ -25,12 +26,12 @@ func (e *Env) encodeText(text []byte) ([]byte, error) {
 	}
 	var encoded []byte
 	var done int64
-	reading := gateway.Reading{Undigested: true}
-	err := gateway.Walk(edi.Bytes(text), e.Gateway.Formats, reading, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	reading := codec.Reading{Undigested: true}
+	err := gateway.Walk(edi.Bytes(text), e.Gateway.Formats, reading, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil || f.Charset == nil {
 			return nil
 		}
-		var own gateway.Reading
+		var own codec.Reading
 		if sender := e.Gateway.SenderOf(ic); sender != nil {
 			own.Tolerance = sender.Policy.Reading
 		}

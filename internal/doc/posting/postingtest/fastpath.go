@@ -3,11 +3,11 @@ package postingtest
 import (
 	"slices"
 
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/shipment"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // summaries holds what the fast path knows about a document.
@@ -26,7 +26,7 @@ func summarise(d *model.Document) *summaries {
 	model.SetDigests(&header, [32]byte{}, [32]byte{})
 	s := &summaries{arriving: identity.Summarise(d), stored: identity.Summarise(&header)}
 	s.lookups = s.arriving.Lookups()
-	s.indexed = append(documents.NumberForms(d.Number), s.arriving.Cited())
+	s.indexed = append(docnumber.IndexForms(d.Number), s.arriving.Cited())
 	return s
 }
 

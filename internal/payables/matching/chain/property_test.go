@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/payables/matching/chain"
@@ -30,8 +31,8 @@ var allFormats = formats.All(nil)
 // mapped returns the only document of a payload.
 func mapped(t *testing.T, text string) (s *model.Document) {
 	t.Helper()
-	p, reading := edi.Bytes([]byte(text)), gateway.Reading{}
-	err := gateway.Walk(p, allFormats, reading, func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+	p, reading := edi.Bytes([]byte(text)), codec.Reading{}
+	err := gateway.Walk(p, allFormats, reading, func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 		if fault != nil {
 			return fault
 		}

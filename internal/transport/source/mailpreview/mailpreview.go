@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/guideset"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/format/codec"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
@@ -70,7 +71,7 @@ type Contents struct {
 // Read returns the documents that the gateway would find in an email from a partner, which may be nil.
 func Read(g *gateway.Gateway, email []byte, p *partners.Partner) (_ *Contents, err error) {
 	c := &Contents{Documents: []MailDocument{}, invoices: map[int]*model.Document{}}
-	reading, mapping := gateway.Reading{}, mapping.Reading{CheckOnly: true}
+	reading, mapping := codec.Reading{}, mapping.Reading{CheckOnly: true}
 	if p != nil {
 		reading.Tolerance, reading.Guides, mapping.Roles = p.Policy.Reading, p.Policy.Guides, p.Policy.Roles
 		reading.UnreliableMessageReferences = p.Policy.MessageReference == "unreliable"
@@ -78,7 +79,7 @@ func Read(g *gateway.Gateway, email []byte, p *partners.Partner) (_ *Contents, e
 	text, err := g.Unwrap(edi.Bytes(email), reading)
 	if err == nil {
 		defer func() { _ = text.Close() }() // unlinked files: there is nothing to recover
-		err = text.Walk(func(f *gateway.Format, ic *edi.Interchange, fault *edi.Error) error {
+		err = text.Walk(func(f *codec.Format, ic *edi.Interchange, fault *edi.Error) error {
 			if fault != nil {
 				if ic.Sender.ID != "" || len(ic.Messages) > 0 { // a damaged interchange, not just another attachment
 					c.Unlisted, c.MayHoldInvoice = c.Unlisted+1, true
