@@ -53,7 +53,7 @@ LONG_PACKAGES = $(sort $(dir $(shell grep -rlE --include='*_test.go' --exclude-d
 
 # These long tests measure peak memory or need idle cores for another reason, so they run after the others.
 IDLE_TESTS := LimitsOfTheProgram LimitsOfWhatIsSecured DelimitersFillNoMemory EmptySegmentsStayWithinTheMemoryLimit \
-	LargeDocumentsUnderAMemoryCap MailedPDFStaysWithinTheMemoryLimit LargePDFIsReceivedWithin256MiB SmallForms \
+	LargeDocumentsUnderAMemoryCap MailedPDFStaysWithinTheMemoryLimit SmallForms \
 	InvoicesOfEveryFormatAreBooked
 IDLE := '^Test($(subst $() ,|,$(IDLE_TESTS)))$$'
 IDLE_PACKAGES = $(sort $(dir $(shell grep -rlw --include='*_test.go' --exclude-dir=bin $(IDLE_TESTS:%=-e 'func Test%') .)))
@@ -309,9 +309,6 @@ api-fuzz: setup ## Test the API against its OpenAPI document, generating API_FUZ
 model: setup ## Compare the gateway with its reference model on random sequences of operations (MODEL_RUNS sets the number)
 	EDIGW_MODEL_RUNS=$(MODEL_RUNS) $(LONG_TEST) -run '^TestModel$$' ./gateway
 
-promela: checker ## Use Spin to check the model of the receive protocol, and variants of the model that contain deliberate bugs
-	$(LONG_TEST) ./test/model -jobs 2 | grep -v '^=== '
-
 year: setup ## Simulate a year of retention and plot the table sizes to docs/images/year.svg
 	$(LONG_TEST) -run '^TestYear$$' ./gateway -year-plot "$(CURDIR)/docs/images/year.svg"
 
@@ -363,9 +360,6 @@ bench: setup ## Measure the lexer speed, a plain gateway's receive rate relative
 	go test -run '^$$' -bench '^BenchmarkRatios$$' ./edi ./edifact
 	go run ./bench/receive -seconds $(or $(BENCH_SECONDS),1) -rounds $(or $(BENCH_ROUNDS),3) $(ARGS)
 
-bench-syntax: ## Compare lexing, parsing, validation and mapping speed (MB/s per core) with other parsers
-	go run ./bench/syntax -peers bin/peers $(ARGS)
-
 bench-as2: setup ## Compare the AS2 receive rate with its theoretical maximum and with the rates of phase2, OpenAS2 and pyas2lib (for a shorter run: ARGS='-rounds 1')
 	go run ./bench/as2 -rate $(ARGS)
 
@@ -404,15 +398,6 @@ bench-cost: setup bin/edigw-$(PREVIOUS_RELEASE) ## Compare the costs of receivin
 bench-count: setup ## Count the instructions, statements, round trips, allocations and WAL per invoice; needs Valgrind (ARGS='-against PATH' adds another binary)
 	go run ./bench/receive -what count $(ARGS)
 
-bench-indexes: setup build ## Measure the database CPU time that the search indexes add to an invoice
-	go run ./bench/receive -what indexes -program bin/edigw -rounds 10 $(ARGS)
-
-bench-xml: setup ## Compare receiving UBL with receiving INVOIC, and measure CPU time and memory for large UBL invoices
-	go run ./bench/receive -what xml $(ARGS)
-
-bench-pdf: setup ## Compare receiving a hybrid PDF with receiving its XML, and measure the memory for a large PDF
-	go run ./bench/receive -what pdf $(ARGS)
-
 bench-scan: ## Compare a scan of 100,000 files with only reading and mapping them (for a shorter run: ARGS='-files 10000')
 	go run ./bench/scan $(ARGS)
 
@@ -424,9 +409,6 @@ bench-queue: setup ## Compare the CPU time of the gateway and the database for a
 
 bench-matching: ## Compare the CPU time for ten times the lines of a credit, or the orders of a collective invoice, with that for the smaller case
 	go test -run '^$$' -bench Growth ./internal/payables/matching/chain
-
-bench-import: setup ## Compare the time to import 100,000 old files with that for 10,000, and measure peak memory (for a shorter run: ARGS='-files 10000')
-	go run ./bench/importfiles $(ARGS)
 
 bench-search: setup ## Time list and search queries on 5 million messages; needs 10 GB of disk space (ARGS='-keep DIR' reuses the data)
 	go run ./bench/search $(ARGS)
@@ -459,12 +441,10 @@ big-mail: setup ## Measure peak memory for a 50 MB PDF from a mailbox
 # Single tools.
 chromium kafka phive postgresql-15 postgresql-next rabbitmq xmlsec:
 	@test/install $@
-checker:
-	@test/install spin
 long-tools:
-	@test/install spin schemathesis tryton odoo netns strace
+	@test/install schemathesis tryton odoo netns strace
 rules:
 	@test/install prometheus helm
 
 # Every target outside bin/ is a command.
-.PHONY: build-dev chromium kafka phive postgresql-15 postgresql-next rabbitmq xmlsec checker long-tools rules $(shell sed -nE 's/^([a-z0-9-]+):.*\#\# .*/\1/p' $(MAKEFILE_LIST))
+.PHONY: build-dev chromium kafka phive postgresql-15 postgresql-next rabbitmq xmlsec long-tools rules $(shell sed -nE 's/^([a-z0-9-]+):.*\#\# .*/\1/p' $(MAKEFILE_LIST))

@@ -98,7 +98,7 @@ func (r *run) ask(ctx context.Context, files []string) (map[string]map[string]pe
 				its = append(its, f)
 			}
 		}
-		a, _, err := p.Run(ctx, r.dir, its...)
+		a, err := p.Run(ctx, r.dir, its...)
 		if err != nil {
 			return nil, err
 		}

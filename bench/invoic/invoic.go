@@ -61,9 +61,6 @@ func newTemplate(head int, text []byte) *Template {
 	return t
 }
 
-// Size returns the length of the 20-line interchange in bytes.
-func Size() int { return len(twenty) }
-
 // Set writes interchange n into the buffer and returns the buffer, including the spare bytes at its start. The result
 // is valid until the next call.
 func (t *Template) Set(n int64) []byte {

@@ -54,7 +54,7 @@ func TestTheLoadIsSound(t *testing.T) {
 		if lines != 20 || one[0] != "RE000000000042" {
 			t.Errorf("document %v has %d lines", one, lines)
 		}
-		if size := Size(); size < 4000 || size > 5000 {
+		if size := len(twenty); size < 4000 || size > 5000 {
 			t.Errorf("%d bytes, want about 4 KB", size)
 		}
 		other, _ := read(t, TwentyLines(43))

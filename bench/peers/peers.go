@@ -73,11 +73,11 @@ type Answer struct {
 	Reason   string // the reason, if the file was rejected
 }
 
-// Run runs p once to parse all the given files. It returns the result for each file and the CPU time used, in seconds.
-func (p *Peer) Run(ctx context.Context, dir string, files ...string) (map[string]Answer, float64, error) {
-	lines, cpu, err := run(ctx, p.Name, append(p.command(dir), files...))
+// Run runs p once to parse all the given files. It returns the result for each file.
+func (p *Peer) Run(ctx context.Context, dir string, files ...string) (map[string]Answer, error) {
+	lines, err := run(ctx, p.Name, append(p.command(dir), files...))
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	answers := map[string]Answer{}
 	for file, line := range lines {
@@ -86,30 +86,28 @@ func (p *Peer) Run(ctx context.Context, dir string, files ...string) (map[string
 		if word == "read" {
 			n, err := strconv.Atoi(rest)
 			if err != nil {
-				return nil, 0, fmt.Errorf("%s: no segment count in %q", p.Name, line)
+				return nil, fmt.Errorf("%s: no segment count in %q", p.Name, line)
 			}
 			a = Answer{Read: true, Segments: n}
 		}
 		answers[file] = a
 	}
-	return answers, cpu, nil
+	return answers, nil
 }
 
 // Lines runs the given Python wrapper program for the named peer and returns the program's tab-separated output line
 // for each file.
 func Lines(ctx context.Context, dir, peer, program string, files ...string) (map[string]string, error) {
-	lines, _, err := run(ctx, peer, append(python(program)(dir), files...))
-	return lines, err
+	return run(ctx, peer, append(python(program)(dir), files...))
 }
 
-// run gives the lines that a program prints by what stands before their first
-// tab, and its CPU seconds.
-func run(ctx context.Context, name string, argv []string) (map[string]string, float64, error) {
+// run returns the lines that a program prints, keyed by the text before their first tab.
+func run(ctx context.Context, name string, argv []string) (map[string]string, error) {
 	c := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	var out, stderr bytes.Buffer
 	c.Stdout, c.Stderr = &out, &stderr
 	if err := c.Run(); err != nil {
-		return nil, 0, fmt.Errorf("%s: %w: %s", name, err, stderr.String())
+		return nil, fmt.Errorf("%s: %w: %s", name, err, stderr.String())
 	}
 	lines := map[string]string{}
 	for line := range strings.Lines(out.String()) {
@@ -118,6 +116,5 @@ func run(ctx context.Context, name string, argv []string) (map[string]string, fl
 			lines[file] = rest
 		}
 	}
-	cpu := c.ProcessState.UserTime() + c.ProcessState.SystemTime()
-	return lines, cpu.Seconds(), nil
+	return lines, nil
 }

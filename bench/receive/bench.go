@@ -28,7 +28,6 @@ type bench struct {
 	scale   float64 // of -what defaults
 	checks  bool    // keep the payment checks on where a plain gateway is measured by default
 
-	measured string // the indexes for -what indexes
 	profiles string // the directory for the profiles of -what count, or empty
 
 	site    *site.Site

@@ -16,7 +16,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/site"
 )
 
@@ -35,10 +34,6 @@ type load struct {
 	First   int  // number of the first of Senders
 	Random  bool // Idempotency-Keys are random, as those of AS2 are, and do not rise
 	Lenient bool // "try again" is counted and does not end the run
-
-	BareLines bool // the site's only partner sends only the details that the UBL invoices have too
-	UBLLines  int  // if positive, the site's only partner sends UBL invoices with this many lines
-	PDFSize   int  // if positive, those invoices are embedded in PDFs of this many bytes
 }
 
 // figures are what came of it.
@@ -107,13 +102,7 @@ func (l load) client(end time.Time, number func() (int64, bool)) (took []time.Du
 		return nil, 0, err
 	}
 	defer func() { err = errors.Join(err, conn.Close()) }()
-	from := []interface{ request(n, key int64) []byte }{newEnvelope(theOne, l.Address)}
-	if l.BareLines {
-		from[0] = envelopeOf(theOne, l.Address, invoic.Size(), invoic.NewTemplate)
-	}
-	if l.UBLLines > 0 {
-		from[0] = newUBLRequest(l.Address, l.UBLLines, l.PDFSize)
-	}
+	from := []*envelope{newEnvelope(theOne, l.Address)}
 	if l.Senders > 0 {
 		from = from[:0]
 		for i := range l.Senders {

@@ -10,11 +10,8 @@
 //	go run ./bench/receive -what cost [-invoices 10000] [-idle 1m] [-against PATH]
 //	go run ./bench/receive -what idle [-rounds 5] [-idle 1m] [-quiet 40s] [-against PATH]
 //	go run ./bench/receive -what count|count-database|count-gateway [-against PATH] [-profiles DIR]
-//	go run ./bench/receive -what indexes -program PATH [-rounds 10]
 //	go run ./bench/receive -what pipeline [-invoices 4000] [-cases 1,20,500,slow] [-against PATH] [-profiles DIR]
 //	go run ./bench/receive -what sustained [-duration 5m] [-stored 100000] [-cases 20,hub,checks] [-against PATH] [-profiles DIR]
-//	go run ./bench/receive -what xml
-//	go run ./bench/receive -what pdf
 //	go run ./bench/receive -what compare -against PATH
 //
 // Beside the rates it measures what a partner's storm leaves of another one's rate
@@ -66,7 +63,7 @@ func run(ctx context.Context, args []string) error {
 	rounds := flags.Float64("rounds", fromEnv("BENCH_ROUNDS", 5), "rounds of which the medians are shown (BENCH_ROUNDS)")
 	clients := flags.String("clients", "1,8,32,128", "numbers of clients")
 	flags.StringVar(&b.limit, "limit", "", "external program that measures the database limit (default: built in)")
-	what := flags.String("what", "rates,flood,storm", "what is measured: rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, indexes, pipeline, sustained, xml, pdf, compare")
+	what := flags.String("what", "rates,flood,storm", "what is measured: rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, pipeline, sustained, compare")
 	rows := flags.String("rows", allWorkloads, "workloads for -what defaults")
 	flags.Float64Var(&b.scale, "scale", 1, "factor for the numbers of payloads of -what defaults")
 	invoices := flags.Int64("invoices", 10_000, "number of invoices for -what cost and pipeline")
@@ -77,7 +74,6 @@ func run(ctx context.Context, args []string) error {
 	duration := flags.Duration("duration", 5*time.Minute, "how long -what sustained sends")
 	stored := flags.Int64("stored", 100_000, "the least number of invoices in the database when -what sustained drains a backlog")
 	flags.StringVar(&b.against, "against", "", "a second edigw binary for rates, defaults, flood, storm, cost, count, pipeline, sustained and compare; storm needs -tags faults")
-	flags.StringVar(&b.measured, "indexes", searchIndexes, "the indexes for -what indexes, separated by a comma and a space")
 	flags.StringVar(&b.profiles, "profiles", "", "a directory in which -what count, pipeline and sustained save their profiles")
 	flags.StringVar(&b.program, "program", "", "the gateway to measure; empty: built from here")
 	if err := flags.Parse(args); errors.Is(err, flag.ErrHelp) {
@@ -120,20 +116,14 @@ func run(ctx context.Context, args []string) error {
 			err = b.count(ctx, (*countRun).countDatabase)
 		case "count-gateway":
 			err = b.count(ctx, (*countRun).countGateway)
-		case "indexes":
-			err = b.indexes(ctx)
 		case "pipeline":
 			err = b.pipeline(ctx, cmp.Or(*cases, "1,20,500,slow"), *invoices)
 		case "sustained":
 			err = b.sustained(ctx, cmp.Or(*cases, "20,hub,checks"), *duration, *stored)
-		case "xml":
-			err = b.xml(ctx)
-		case "pdf":
-			err = b.pdf(ctx)
 		case "compare":
 			err = b.compare(ctx)
 		default:
-			err = fmt.Errorf("-what %q: expected rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, indexes, pipeline, sustained, xml, pdf or compare", one)
+			err = fmt.Errorf("-what %q: expected rates, defaults, flood, storm, cost, idle, count, count-database, count-gateway, pipeline, sustained or compare", one)
 		}
 		if err != nil {
 			return err

@@ -52,12 +52,8 @@ func requestHead(s sender, address string, size int) string {
 }
 
 func newEnvelope(s sender, address string) *envelope {
-	return envelopeOf(s, address, realistic.OrdinarySize(), invoic.NewOrdinaryTemplate)
-}
-
-func envelopeOf(s sender, address string, size int, template func(head int) *invoic.Template) *envelope {
-	head := requestHead(s, address, size)
-	text := template(len(head))
+	head := requestHead(s, address, realistic.OrdinarySize())
+	text := invoic.NewOrdinaryTemplate(len(head))
 	text.From(s.address)
 	return &envelope{head, text, strings.Index(head, keyTemplate) + 1}
 }
