@@ -35,7 +35,7 @@ func TestDepth(t *testing.T) {
 						t.Error(err)
 					}
 				}
-				if _, err := derOf(inner); !errors.Is(err, ErrLimit) {
+				if _, err := ToDER(inner); !errors.Is(err, ErrLimit) {
 					t.Error(err)
 				}
 			})

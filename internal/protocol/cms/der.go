@@ -60,9 +60,9 @@ func explicit(n byte, parts ...[]byte) []byte {
 	return element(byte(contextSpecific)|constructed|n, parts...)
 }
 
-// derOf writes an element in DER (X.690 §10 and §11): lengths definite and
-// shortest, OCTET STRINGs in one piece, sets sorted.
-func derOf(ber []byte) ([]byte, error) {
+// ToDER converts one element from BER to DER (X.690 §10 and §11): lengths become definite and minimal, OCTET STRINGs are
+// joined, and sets are sorted. An implicitly tagged string stays in its segments. The error wraps ErrMalformed or ErrLimit.
+func ToDER(ber []byte) ([]byte, error) {
 	r := newReader(ber, partDepth)
 	out, err := r.der()
 	if err != nil {

@@ -90,7 +90,7 @@ func (e *Enveloped) read(r *reader, l Limits) error {
 		if len(raw) > mostAttributeBytes {
 			return fmt.Errorf("%w: the attributes are %d bytes long; the limit is %d", ErrLimit, len(raw), mostAttributeBytes)
 		}
-		if e.attributes, err = derOf(asSet(raw)); err != nil {
+		if e.attributes, err = ToDER(asSet(raw)); err != nil {
 			return fmt.Errorf("attributes: %w", err)
 		}
 	}

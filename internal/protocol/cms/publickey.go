@@ -44,7 +44,7 @@ func parsePublicKey(spki []byte) (crypto.PublicKey, error) {
 		}
 		return key, nil
 	}
-	inDER, err := derOf(spki)
+	inDER, err := ToDER(spki)
 	if err != nil {
 		return nil, err
 	}

@@ -318,7 +318,7 @@ func likeAttributes(start []byte) bool {
 func signedForms(attributes []byte) ([][]byte, error) {
 	sent := bytes.Clone(attributes)
 	sent[0] = byte(tagSet) | constructed
-	inDER, err := derOf(sent)
+	inDER, err := ToDER(sent)
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,8 @@ import (
 	"encoding/asn1"
 	"errors"
 	"slices"
+
+	"github.com/edigw/edigw/internal/protocol/cms"
 )
 
 // Identifier octets (X.690 §8.1.2).
@@ -16,9 +18,6 @@ const (
 	explicit0   = implicit0 | constructed
 )
 
-// maxDepth exceeds the nesting of every PKCS#12 structure.
-const maxDepth = 24
-
 var errSyntax = errors.New("invalid ASN.1")
 
 // element is an ASN.1 value. A constructed one has children instead of content.
@@ -30,66 +29,33 @@ type element struct {
 
 // parse decodes one value in BER. Bouncy Castle writes indefinite lengths and segmented strings, which encoding/asn1
 // does not read.
-func parse(b []byte) (element, error) {
-	e, rest, err := parseElement(b, maxDepth)
-	if err == nil && len(rest) > 0 {
-		err = errSyntax
+func parse(ber []byte) (element, error) {
+	der, err := cms.ToDER(ber)
+	if err != nil {
+		return element{}, errSyntax
 	}
+	e, _, err := parseDER(der) // ToDER returns exactly one value, of limited depth
 	return e, err
 }
 
-func parseElement(b []byte, depth int) (e element, rest []byte, err error) {
-	const longTag, indefiniteLength = 0x1f, 0x80
-	if len(b) < 2 || b[0]&longTag == longTag || depth == 0 {
+func parseDER(der []byte) (e element, rest []byte, err error) {
+	var value asn1.RawValue
+	if rest, err = asn1.Unmarshal(der, &value); err != nil {
 		return e, nil, errSyntax
 	}
-	e.tag = b[0]
-	indefinite := b[1] == indefiniteLength && e.tag&constructed != 0
-	content := b[2:]
-	if !indefinite {
-		if content, rest, err = cutContent(b[1:]); err != nil {
-			return e, nil, err
-		}
-	}
-	if e.tag&constructed == 0 {
-		e.content = content
+	e.tag = der[0]
+	if !value.IsCompound {
+		e.content = value.Bytes
 		return e, rest, nil
 	}
-	for len(content) > 0 || indefinite {
-		if indefinite && len(content) >= 2 && content[0] == 0 && content[1] == 0 {
-			rest = content[2:]
-			break
-		}
+	for content := value.Bytes; len(content) > 0; {
 		var child element
-		if child, content, err = parseElement(content, depth-1); err != nil {
+		if child, content, err = parseDER(content); err != nil {
 			return e, nil, err
 		}
 		e.children = append(e.children, child)
 	}
-	if e.tag == octetString|constructed {
-		e = e.joined()
-	}
 	return e, rest, nil
-}
-
-// cutContent splits b, which starts with a definite length, into the content and the rest.
-func cutContent(b []byte) (content, rest []byte, err error) {
-	length, b := uint64(b[0]), b[1:]
-	if length >= 0x80 {
-		n := int(length - 0x80)
-		if n == 0 || n > 4 || n > len(b) {
-			return nil, nil, errSyntax
-		}
-		length = 0
-		for _, c := range b[:n] {
-			length = length<<8 | uint64(c)
-		}
-		b = b[n:]
-	}
-	if length > uint64(len(b)) {
-		return nil, nil, errSyntax
-	}
-	return b[:length], b[length:], nil
 }
 
 // joined returns a string with its segments in one piece.
