@@ -13,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/testkit/cmstest"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -45,7 +46,7 @@ func TestEvidenceIsVerifiedByOpenssl(t *testing.T) {
 	}
 	odd := Composed{ContentType: "application/octet-stream", Encoding: "binary", Body: []byte("UNB+UNOC:3+A+B\r\n+1'\n\x00\xff\x1a\r\rUNZ+0+1'\n")}
 	opaque := func(content []byte) []byte {
-		der, err := signature(all.partner).SignAttached(content)
+		der, err := cmstest.SignAttached(signature(all.partner), content)
 		if err != nil {
 			t.Fatal(err)
 		}

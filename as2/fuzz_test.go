@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/testkit/cmstest"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -77,7 +78,7 @@ func FuzzOpen(f *testing.F) {
 				add(c.ContentType, "base64", []byte(lines(c.Body)))
 			}
 		}
-		der, err := signature(partner).SignAttached(content.bytes())
+		der, err := cmstest.SignAttached(signature(partner), content.bytes())
 		if err != nil {
 			f.Fatal(err)
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/testkit/cmstest"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -34,14 +35,14 @@ func TestMICIsOver(t *testing.T) {
 	}
 	const multipart = `multipart/signed; protocol="application/pkcs7-signature"; micalg=SHA384; boundary=sig`
 	encrypted := func(content string) string {
-		der, err := envelope(all.us, func(e *cms.Envelope) { e.Encryption = cms.AES128GCM }).Encrypt([]byte(content))
+		der, err := cmstest.Encrypt(envelope(all.us, func(e *cms.Envelope) { e.Encryption = cms.AES128GCM }), []byte(content))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return string(der)
 	}
 	compressed := func(content string) string {
-		der, err := cms.Compress([]byte(content))
+		der, err := cmstest.Compress([]byte(content))
 		if err != nil {
 			t.Fatal(err)
 		}

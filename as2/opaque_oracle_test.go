@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/testkit/cmstest"
 )
 
 // A SignedData that holds its content ends with the signature's value, of which no byte
@@ -21,7 +22,7 @@ func TestNoOracleInASignature(t *testing.T) {
 		t.Run(fmt.Sprintf("signed attributes: %v", attributes), func(t *testing.T) {
 			var sealed []byte
 			for payload := edifact; sealed == nil; payload.Body = append(bytes.Clone(payload.Body), '\n') {
-				der, err := signature(all.partner, func(s *cms.Signature) { s.NoAttributes = !attributes }).SignAttached(payload.bytes())
+				der, err := cmstest.SignAttached(signature(all.partner, func(s *cms.Signature) { s.NoAttributes = !attributes }), payload.bytes())
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -29,7 +30,7 @@ func TestNoOracleInASignature(t *testing.T) {
 				if len(whole)%16 != 15 { // one byte of padding
 					continue
 				}
-				if sealed, err = envelope(all.curve).Encrypt(whole); err != nil {
+				if sealed, err = cmstest.Encrypt(envelope(all.curve), whole); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -65,12 +66,12 @@ func TestNoOracleInASignature(t *testing.T) {
 		})
 	}
 	t.Run("content that is not what the partner's key signed is told as that", func(t *testing.T) {
-		der, err := signature(all.partner).SignAttached(edifact.bytes())
+		der, err := cmstest.SignAttached(signature(all.partner), edifact.bytes())
 		if err != nil {
 			t.Fatal(err)
 		}
 		der = bytes.Replace(der, []byte("UNB+"), []byte("UNB-"), 1)
-		sealed, err := envelope(all.us).Encrypt(Composed{ContentType: "application/pkcs7-mime; smime-type=signed-data", Encoding: "binary", Body: der}.bytes())
+		sealed, err := cmstest.Encrypt(envelope(all.us), Composed{ContentType: "application/pkcs7-mime; smime-type=signed-data", Encoding: "binary", Body: der}.bytes())
 		if err != nil {
 			t.Fatal(err)
 		}

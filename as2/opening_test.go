@@ -22,6 +22,7 @@ import (
 
 	"github.com/edigw/edigw/internal/protocol/cms"
 	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/testkit/cmstest"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -209,21 +210,21 @@ func TestOpenEveryWrapping(t *testing.T) {
 func TestOpenOddWrappings(t *testing.T) {
 	all := known()
 	sealed := func(t *testing.T, content []byte) Composed {
-		der, err := envelope(all.us).Encrypt(content)
+		der, err := cmstest.Encrypt(envelope(all.us), content)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return Composed{ContentType: "application/pkcs7-mime; smime-type=enveloped-data", Body: der}
 	}
 	opaque := func(t *testing.T, content []byte) Composed {
-		der, err := signature(all.partner).SignAttached(content)
+		der, err := cmstest.SignAttached(signature(all.partner), content)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return Composed{ContentType: "application/pkcs7-mime; smime-type=signed-data", Body: der}
 	}
 	squeezed := func(t *testing.T, content []byte) Composed {
-		der, err := cms.Compress(content)
+		der, err := cmstest.Compress(content)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -278,7 +279,7 @@ func TestOpenOddWrappings(t *testing.T) {
 		}, unexpected, nil},
 		{"encrypted twice", rules(unsigned), func(t *testing.T) Composed { return sealed(t, sealed(t, edifact.bytes()).bytes()) }, decryptionFailed, nil},
 		{"encrypted twice, around it with GCM", rules(unsigned), func(t *testing.T) Composed {
-			der, err := envelope(all.us, func(e *cms.Envelope) { e.Encryption = cms.AES128GCM }).Encrypt(sealed(t, edifact.bytes()).bytes())
+			der, err := cmstest.Encrypt(envelope(all.us, func(e *cms.Envelope) { e.Encryption = cms.AES128GCM }), sealed(t, edifact.bytes()).bytes())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -422,7 +423,7 @@ func TestOpenRefuses(t *testing.T) {
 func TestUniformDecryption(t *testing.T) {
 	all := known()
 	seal := func(content []byte, e cms.Encryption) []byte {
-		der, err := envelope(all.us, func(v *cms.Envelope) { v.Encryption = e }).Encrypt(content)
+		der, err := cmstest.Encrypt(envelope(all.us, func(v *cms.Envelope) { v.Encryption = e }), content)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -464,7 +465,7 @@ func TestUniformDecryption(t *testing.T) {
 
 func encryptTo(t *testing.T, p *pair, content []byte) []byte {
 	t.Helper()
-	der, err := envelope(p).Encrypt(content)
+	der, err := cmstest.Encrypt(envelope(p), content)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/testkit/cmstest"
 )
 
 // faulty is our key whose answer is changed: so that something fails at a place that no
@@ -41,7 +42,7 @@ func (f faulty) Decrypt(random io.Reader, text []byte, o crypto.DecrypterOpts) (
 func TestWhatCannotBeDecryptedGetsOneAnswer(t *testing.T) {
 	all := known()
 	seal := func(content []byte, e cms.Encryption, oaep crypto.Hash) []byte {
-		der, err := envelope(all.us, func(v *cms.Envelope) { v.Encryption, v.OAEP = e, oaep }).Encrypt(content)
+		der, err := cmstest.Encrypt(envelope(all.us, func(v *cms.Envelope) { v.Encryption, v.OAEP = e, oaep }), content)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,11 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/testkit/cmstest"
 )
+
+var encryptions = []cms.Encryption{cms.TripleDES, cms.AES128CBC, cms.AES192CBC, cms.AES256CBC,
+	cms.AES128GCM, cms.AES192GCM, cms.AES256GCM, cms.AES128CCM, cms.AES192CCM, cms.AES256CCM}
 
 // make makes what they are to open: it gives by file what it is, for people.
 func (b *bouncy) make() (ours map[string]string, err error) {
@@ -35,7 +39,7 @@ func (b *bouncy) make() (ours map[string]string, err error) {
 					what := fmt.Sprintf("%s with %s, pss %v, no attributes %v, key identifier %v, attached %v", who, hash, pss, s.NoAttributes, s.KeyIdentifier, i&4 == 4)
 					text, err := s.Sign(cms.InMemory(b.content))
 					if i&4 == 4 {
-						text, err = s.SignAttached(b.content)
+						text, err = cmstest.SignAttached(&s, b.content)
 					}
 					if err := add(cms.SignedData, who, what, text, err); err != nil {
 						return nil, err
@@ -44,12 +48,12 @@ func (b *bouncy) make() (ours map[string]string, err error) {
 			}
 		}
 	}
-	for _, encryption := range cms.Encryptions {
+	for _, encryption := range encryptions {
 		for _, who := range []string{"rsa", "p256", "p384"} {
 			for _, hash := range []crypto.Hash{0, crypto.SHA1, crypto.SHA256, crypto.SHA512} {
 				for _, keyID := range []bool{false, true} {
 					e := cms.Envelope{Recipients: []*cms.Certificate{b.keys[who].Certificate}, Encryption: encryption, OAEP: hash, KDF: hash, KeyIdentifier: keyID}
-					text, err := e.Encrypt(b.content)
+					text, err := cmstest.Encrypt(&e, b.content)
 					what := fmt.Sprintf("%s to %s, hash %s, key identifier %v", encryption, who, hash, keyID)
 					if err := add(cms.KindOf(text), who, what, text, err); err != nil {
 						return nil, err
@@ -58,7 +62,7 @@ func (b *bouncy) make() (ours map[string]string, err error) {
 			}
 		}
 	}
-	text, err := cms.Compress(b.content)
+	text, err := cmstest.Compress(b.content)
 	if err := add(cms.CompressedData, "", "zlib", text, err); err != nil {
 		return nil, err
 	}

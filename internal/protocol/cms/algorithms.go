@@ -28,9 +28,6 @@ const (
 	AES256CCM Encryption = "aes256-ccm"
 )
 
-// Encryptions lists all content encryption algorithms.
-var Encryptions = []Encryption{TripleDES, AES128CBC, AES192CBC, AES256CBC, AES128GCM, AES192GCM, AES256GCM, AES128CCM, AES192CCM, AES256CCM}
-
 // Authenticates reports whether the algorithm detects modified ciphertext. If it does not, an attacker can use errors
 // about the decrypted content as a decryption oracle, unless an inner signature has been verified first.
 func (e Encryption) Authenticates() bool {

@@ -121,14 +121,3 @@ func (c *Compressed) inflate(w io.Writer, most int64) (int64, error) {
 func (c *Compressed) tooLong(most int64) error {
 	return fmt.Errorf("%w: %d compressed bytes expand to more than %d bytes", ErrLimit, c.Size, most)
 }
-
-// Compress creates a CompressedData in DER.
-func Compress(content []byte) ([]byte, error) {
-	s, err := CompressStream(InMemory(content))
-	if err != nil {
-		return nil, err
-	}
-	der := bytes.NewBuffer(make([]byte, 0, s.Size))
-	err = s.Write(der)
-	return der.Bytes(), err
-}

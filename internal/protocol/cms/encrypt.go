@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"crypto"
-	"crypto/cipher"
 	"crypto/ecdsa"
 	"crypto/rand"
 	"crypto/rsa"
@@ -21,28 +20,6 @@ type Envelope struct {
 	KDF        crypto.Hash    // for EC keys, the key derivation hash, SHA1 to SHA512; 0 means SHA256
 
 	KeyIdentifier bool // identify recipients by key identifier instead of issuer and serial number
-}
-
-// Encrypt creates an EnvelopedData or AuthEnvelopedData in DER, copying the content once. It returns an error if the
-// Envelope is invalid.
-func (e Envelope) Encrypt(content []byte) (der []byte, err error) {
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("encrypt: %w", err)
-		}
-	}()
-	k, err := e.newKey()
-	if err != nil {
-		return nil, err
-	}
-	if k.cipher.mode.authenticates() {
-		return sealAuthenticated(k.key, k.cipher, k.recipients, content)
-	}
-	block, err := k.cipher.new(k.key)
-	if err != nil {
-		return nil, err
-	}
-	return sealCBC(block, k.cipher, integer(k.version), k.recipients, content)
 }
 
 // contentKey is a content encryption key with its RecipientInfos.
@@ -169,20 +146,6 @@ func (e Envelope) agreed(to *Certificate, theirs *ecdsa.PublicKey, key []byte, c
 		element(byte(tagBitString), []byte{0}, ephemeral.PublicKey().Bytes())))
 	return explicit(1, integer(3), originator, sequence(agreement, wrap),
 		sequence(sequence(id, element(byte(tagOctetString), wrapped)))), nil
-}
-
-// sealCBC writes an EnvelopedData: RFC 5652 §6.1, with the padding of §6.3.
-func sealCBC(block cipher.Block, c cipherOf, version, infos, content []byte) ([]byte, error) {
-	iv := make([]byte, c.block())
-	rand.Read(iv) // never fails
-	padding := c.block() - len(content)%c.block()
-	size := len(content) + padding
-	head := encryptedHead(c, element(byte(tagOctetString), iv), size)
-	out := startContent(oidEnveloped, len(version)+len(infos)+len(head)+size)
-	out = append(append(append(out, version...), infos...), head...)
-	text := append(append(out, content...), bytes.Repeat([]byte{byte(padding)}, padding)...)
-	cipher.NewCBCEncrypter(block, iv).CryptBlocks(text[len(out):], text[len(out):])
-	return text, nil
 }
 
 // sealAuthenticated writes an AuthEnvelopedData with a tag of 16 bytes: RFC 5083

@@ -126,7 +126,8 @@ func TestRareRecipients(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		der, err := sealCBC(block, known, integer(2), setOf(agreeing(t, k.Certificate, key, false, nil)), interchange)
+		to := contentKey{cipher: known, version: 2, recipients: setOf(agreeing(t, k.Certificate, key, false, nil))}
+		der, err := written(streamCBC(block, to, len(interchange), InMemory(interchange)), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -40,18 +40,7 @@ func (s Signature) HashFunc() crypto.Hash {
 
 // Sign creates a detached SignedData in DER (RFC 5652 §5), which is the .p7s part of an S/MIME message. It returns an
 // error if s is invalid, if the content cannot be read, or if signing fails.
-func (s Signature) Sign(content Content) ([]byte, error) { return s.sign(content, nil) }
-
-// SignAttached creates a SignedData in DER that includes the content.
-func (s Signature) SignAttached(content []byte) ([]byte, error) {
-	if content == nil {
-		content = []byte{} // to hold nothing is not to be detached
-	}
-	return s.sign(InMemory(content), content)
-}
-
-// sign signs the content; with attached it stands inside.
-func (s Signature) sign(content Content, attached []byte) (der []byte, err error) {
+func (s Signature) Sign(content Content) (der []byte, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("sign: %w", err)
@@ -112,9 +101,6 @@ func (s Signature) sign(content Content, attached []byte) (der []byte, err error
 		certificates = explicit(0, raw...)
 	}
 	encapsulated := sequence(element(byte(tagOID), oidData))
-	if attached != nil {
-		encapsulated = sequence(element(byte(tagOID), oidData), explicit(0, element(byte(tagOctetString), attached)))
-	}
 	return contentInfo(oidSigned, integer(version), setOf(sequence(hashID)), encapsulated, certificates, setOf(info)), nil
 }
 

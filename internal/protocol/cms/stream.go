@@ -27,7 +27,7 @@ const streamBuffer = 32 << 10
 // maxKept is the size up to which CompressStream keeps the compressed content instead of compressing it again.
 const maxKept = 1 << 20
 
-// CompressStream is like Compress. It reads the content once to measure the result.
+// CompressStream creates a CompressedData. It reads the content once to measure the result.
 func CompressStream(content Content) (Stream, error) {
 	compress := func(w io.Writer) error {
 		buffered := bufio.NewWriterSize(w, streamBuffer) // zlib writes a few hundred bytes at a time
@@ -79,8 +79,9 @@ func newStream(id, fields []byte, size int, rest Content) Stream {
 	}}
 }
 
-// EncryptStream is like Encrypt, for content of the given size. The content must be the same on every read, because the
-// key and nonce are. CCM is the exception to streaming: it encrypts in memory.
+// EncryptStream creates an EnvelopedData or AuthEnvelopedData for content of the given size. It returns an error if the
+// Envelope is invalid. The content must be the same on every read, because the key and nonce are. CCM is the exception to
+// streaming: it encrypts in memory.
 func (e Envelope) EncryptStream(size int64, content Content) (Stream, error) {
 	k, err := e.newKey()
 	if err != nil {
@@ -104,7 +105,7 @@ func (e Envelope) EncryptStream(size int64, content Content) (Stream, error) {
 	return streamCBC(block, k, int(size), content), nil
 }
 
-// streamCBC is the streaming form of sealCBC.
+// streamCBC writes an EnvelopedData: RFC 5652 §6.1, with the padding of §6.3.
 func streamCBC(block cipher.Block, k contentKey, size int, content Content) Stream {
 	iv := make([]byte, block.BlockSize())
 	rand.Read(iv) // never fails

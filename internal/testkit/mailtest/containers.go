@@ -18,6 +18,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/testkit/cmstest"
 )
 
 // Member is a file in a container.
@@ -95,14 +96,14 @@ func TNEF(members ...Member) []byte {
 	return b
 }
 
-var signature = sync.OnceValue(func() cms.Signature {
+var signature = sync.OnceValue(func() *cms.Signature {
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "Acme"}}
 	der := must(x509.CreateCertificate(rand.Reader, template, template, key.Public(), key))
-	return cms.Signature{Key: key, Certificate: must(cms.ParseCertificate(der))}
+	return &cms.Signature{Key: key, Certificate: must(cms.ParseCertificate(der))}
 })
 
 // P7M returns a CMS SignedData that encloses content, in DER.
-func P7M(content []byte) []byte { return must(signature().SignAttached(content)) }
+func P7M(content []byte) []byte { return must(cmstest.SignAttached(signature(), content)) }
 
 // OpaqueSigned returns a part with an S/MIME signature that encloses it.
 func OpaqueSigned(p Part) Part {
