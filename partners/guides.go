@@ -70,7 +70,12 @@ func (d *document) guideText(key string, n ast.Node, path string) string {
 				Column: len(lines) - len(strings.TrimLeft(lines, " "))}
 		}
 	}
-	guide := strings.TrimRight(noBreakSpaces.Replace(string(textfile.Decode(text))), " \t\n") + "\n"
+	text, err := textfile.Decode(text)
+	if err != nil {
+		d.fault(n.GetToken(), path, "%v", err)
+		return ""
+	}
+	guide := strings.TrimRight(noBreakSpaces.Replace(string(text)), " \t\n") + "\n"
 	if !utf8.ValidString(guide) || strings.ContainsFunc(guide, func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }) {
 		d.fault(n.GetToken(), path, "is not plain UTF-8 text: save the guide as UTF-8")
 	}

@@ -49,6 +49,10 @@ func (r Reader) Read(name string, text []byte) ([]Spec, error) {
 	if len(text) > MaxText {
 		return nil, Faults{{File: name, Text: fmt.Sprintf("the file is larger than %d bytes; split it", MaxText)}}
 	}
+	text, err := textfile.Decode(text)
+	if err != nil {
+		return nil, Faults{{File: name, Line: 1, Column: 1, Text: err.Error()}}
+	}
 	var specs []Spec
 	var faults Faults
 	for _, part := range documentsOf(text) {
@@ -71,7 +75,7 @@ type part struct {
 	line int
 }
 
-// documentsOf cuts text at its document markers: lines that begin with "---" or
+// documentsOf cuts decoded text at its document markers: lines that begin with "---" or
 // "...", which YAML 1.2 §9.1.2 forbids inside any document.
 //
 // QUIRK: goccy/go-yaml silently drops every document that follows an empty one, so documents are parsed one at a time.
@@ -79,7 +83,6 @@ func documentsOf(text []byte) []part {
 	var parts []part
 	current := part{}
 	line := 0
-	text = textfile.Decode(text) // YAML 1.2 §5.2 allows UTF-16 and a byte order mark
 	for l := range bytes.Lines(text) {
 		rest, marker := l, false
 		for _, m := range []string{"---", "..."} {
@@ -103,13 +106,16 @@ func documentsOf(text []byte) []part {
 
 // Documents splits a YAML stream into its non-empty documents, for use with another parser. Each document is padded
 // with leading empty lines, so that its line numbers match those in the original stream.
-func Documents(text []byte) (list [][]byte) {
+func Documents(text []byte) (list [][]byte, err error) {
+	if text, err = textfile.Decode(text); err != nil {
+		return nil, err
+	}
 	for _, p := range documentsOf(text) {
 		if !blank(p.text) {
 			list = append(list, append(bytes.Repeat([]byte("\n"), p.line), p.text...))
 		}
 	}
-	return list
+	return list, nil
 }
 
 // noBreakSpaces turns the spaces that come with text pasted from mail and web pages into ordinary ones.

@@ -57,3 +57,21 @@ func TestUnreadableCharactersAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestUTF16WithoutAByteOrderMarkIsNamed(t *testing.T) {
+	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
+		text, err := unicode.UTF16(order, unicode.IgnoreBOM).NewEncoder().Bytes([]byte(cleanPartner))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, asPartner := partners.Reader{}.Read("p.yaml", text)
+		_, asDocuments := partners.Documents(text)
+		withGuide := partners.Reader{ReadFile: func(string) ([]byte, error) { return text, nil }}
+		_, asGuide := withGuide.Read("p.yaml", []byte(cleanPartner+"guides: {INVOIC: {file: guide.yaml}}\n"))
+		for i, err := range []error{asPartner, asDocuments, asGuide} {
+			if err == nil || !strings.Contains(err.Error(), "byte order mark") {
+				t.Errorf("reader %d: %v", i, err)
+			}
+		}
+	}
+}

@@ -56,7 +56,10 @@ func (v *visit) partnersChangeGuide() error {
 		if err != nil {
 			return err
 		}
-		view.Text = string(textfile.Decode(given))
+		if given, err = textfile.Decode(given); err != nil {
+			return apiserver.AsProblem(partners.Faults{{Line: 1, Column: 1, Text: err.Error()}}).About("guide")
+		}
+		view.Text = string(given)
 		g, found := guide.Parse(view.Text)
 		if g == nil {
 			var faults partners.Faults

@@ -214,7 +214,7 @@ func TestImportKeys(t *testing.T) {
 			"partner,kind,number,number":   ":1: column 4: duplicate column number",
 			"partner,message_id":           ":1: the required column kind is missing",
 			"partner":                      ":1: expected a header",
-			"partner,kind,id\nacme,\"a\"b": ":2: extraneous or missing",
+			"partner,kind,id\nacme,\"a\"b": ":2: a quoted value does not end",
 		} {
 			if _, stderr := imported(t, exitFailed, importFile(t, header)); !strings.Contains(stderr, want) {
 				t.Errorf("%q is missing in %s", want, stderr)

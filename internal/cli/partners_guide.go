@@ -107,7 +107,10 @@ func (a *app) readGuide(name string) (*guide.Guide, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parseGuide(name, string(textfile.Decode(text)))
+	if text, err = textfile.Decode(text); err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return parseGuide(name, string(text))
 }
 
 func parseGuide(name, text string) (*guide.Guide, error) {

@@ -62,7 +62,11 @@ func (a *app) settings(args []string) (*settings, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the configuration file: %w; specify another file with --config", err)
 	}
-	switch documents := partners.Documents(text); len(documents) {
+	documents, err := partners.Documents(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", s.file, err)
+	}
+	switch len(documents) {
 	case 0:
 		return s, nil
 	case 1:

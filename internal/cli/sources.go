@@ -160,8 +160,12 @@ func (a *app) readSources(file string) (specs []source.Spec, err error) {
 	if err != nil {
 		return nil, err
 	}
+	documents, err := partners.Documents(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
 	seen := map[string]bool{}
-	for _, document := range partners.Documents(text) {
+	for _, document := range documents {
 		var labelled struct {
 			Kind        string `yaml:"kind"` // optional, for files that follow the style of partners.yaml
 			source.Spec `yaml:",inline"`

@@ -196,8 +196,12 @@ func (a *app) readSubscriptions(file string, flags ...func(*outbox.Spec)) (specs
 	if err != nil {
 		return nil, err
 	}
+	documents, err := partners.Documents(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
 	seen := map[string]bool{}
-	for _, document := range partners.Documents(text) {
+	for _, document := range documents {
 		var spec outbox.Spec
 		if err := decodeStrictly(document, &spec); err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)

@@ -1,7 +1,6 @@
 package keyimport
 
 import (
-	"errors"
 	"io"
 	"strings"
 	"testing"
@@ -31,7 +30,7 @@ func TestImportRowsAreBounded(t *testing.T) {
 		t.Run("a quote that is not closed "+name+" is told of by its line, and the file is not read into memory", func(t *testing.T) {
 			rest := &endless{line: "acme,interchange,unb:1\n"}
 			_, _, err := countRows("keys.csv", io.MultiReader(strings.NewReader(begin), rest))
-			if !errors.Is(err, textfile.ErrLongRecord) || !strings.HasPrefix(err.Error(), "keys.csv:5: the row is longer than 1 MiB") {
+			if err == nil || !strings.HasPrefix(err.Error(), "keys.csv:5: the row is longer than 1 MiB") {
 				t.Errorf("%v", err)
 			}
 			if rest.read > textfile.MaxRecord+128<<10 {
@@ -41,7 +40,7 @@ func TestImportRowsAreBounded(t *testing.T) {
 	}
 	t.Run("nor a header without an end", func(t *testing.T) {
 		rest := &endless{line: "partner,"}
-		if _, _, err := countRows("keys.csv", rest); !errors.Is(err, textfile.ErrLongRecord) || !strings.HasPrefix(err.Error(), "keys.csv:1: ") || rest.read > textfile.MaxRecord+128<<10 {
+		if _, _, err := countRows("keys.csv", rest); err == nil || !strings.HasPrefix(err.Error(), "keys.csv:1: the row is longer than 1 MiB") || rest.read > textfile.MaxRecord+128<<10 {
 			t.Errorf("%v, %d bytes", err, rest.read)
 		}
 	})

@@ -3,7 +3,6 @@ package keyimport
 import (
 	"bufio"
 	"crypto/sha256"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/platform/display"
+	"github.com/edigw/edigw/internal/platform/table"
 	"github.com/edigw/edigw/internal/platform/textfile"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/partners"
@@ -21,49 +21,38 @@ import (
 
 // rowFile reads the rows of a key file, which is CSV (RFC 4180) as spreadsheets save it.
 type rowFile struct {
-	name    string
-	csv     *csv.Reader
-	record  *textfile.RecordReader
-	skipped int                    // title lines before the header
-	line    int                    // the line on which the previous row ended
-	columns []gateway.ImportColumn // by position; the zero value is a column without a name
-	ignored []int                  // positions of the columns with unknown names, which have no Value
+	name       string
+	csv        *table.CSVReader
+	headerLine int
+	columns    []gateway.ImportColumn // by position; the zero value is a column without a name
+	ignored    []int                  // positions of the columns with unknown names, which have no Value
 }
 
-// headerSearchBytes is how far into a file the header is searched for.
-const headerSearchBytes = 32 << 10
-
-// readRows reads a file up to and including its header.
+// readRows reads a file up to and including its header. Nothing is guessed, because a misread key would match no resend.
 func readRows(name string, r io.Reader) (*rowFile, error) {
-	in := bufio.NewReaderSize(textfile.NewReader(r), 2*headerSearchBytes)
-	head, err := in.Peek(headerSearchBytes)
+	in := bufio.NewReader(r)
+	head, err := in.Peek(4)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	}
 	if textfile.IsWorkbook(head) {
 		return nil, fmt.Errorf("%s is a spreadsheet workbook or an archive: save it as CSV", name)
 	}
-	title, header := textfile.FindHeader(string(head), func(names []string) bool {
-		return slices.Contains(names, "partner") && slices.Contains(names, "kind")
+	csv, err := table.NewCSVReader(in, table.Options{
+		IsHeader:   func(names []string) bool { return slices.Contains(names, "partner") && slices.Contains(names, "kind") },
+		IsFallback: func([]string) bool { return true }, // the first line
 	})
-	f := &rowFile{name: name, record: &textfile.RecordReader{In: in}, skipped: strings.Count(title, "\n")}
-	f.line = f.skipped
-	if _, err := in.Discard(len(title)); err != nil {
-		return nil, fmt.Errorf("read %s: %w", name, err)
-	}
-	separator, ok := textfile.Separator(header)
-	if !ok {
-		return nil, fmt.Errorf("%s:%d: expected a header with column names separated by commas, semicolons or tabs, not %q",
-			name, f.line+1, short(strings.TrimSpace(header)))
-	}
-	f.csv = csv.NewReader(f.record)
-	f.csv.Comma, f.csv.FieldsPerRecord, f.csv.ReuseRecord = separator, -1, true
-	f.csv.TrimLeadingSpace = separator != '\t' // it would also skip empty cells
-	names, err := f.read()
 	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	csv.StrictQuotes = true
+	f := &rowFile{name: name, csv: csv}
+	header, err := f.read()
+	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	return f, f.parseHeader(names)
+	f.headerLine = max(header.Line, 1)
+	return f, f.parseHeader(header.Cells)
 }
 
 func short(s string) string { return display.Shorten(strings.ToValidUTF8(s, "�"), 60) }
@@ -77,7 +66,11 @@ func (f *rowFile) parseHeader(names []string) error {
 		return slices.ContainsFunc(f.columns, func(c gateway.ImportColumn) bool { return c.Name == name })
 	}
 	fail := func(format string, args ...any) error {
-		return fmt.Errorf("%s:%d: %s", f.name, f.skipped+1, fmt.Sprintf(format, args...))
+		return fmt.Errorf("%s:%d: %s", f.name, f.headerLine, fmt.Sprintf(format, args...))
+	}
+	if len(names) < 2 {
+		return fail("expected a header with column names separated by commas, semicolons or tabs, not %q",
+			short(strings.TrimSpace(strings.Join(names, ""))))
 	}
 	for i, cell := range names {
 		name := textfile.ColumnName(cell)
@@ -129,50 +122,40 @@ func resembled(name string, known, header []string) string {
 // warnings names each column that is ignored.
 func (f *rowFile) warnings() (list []string) {
 	for _, i := range f.ignored {
-		list = append(list, fmt.Sprintf("%s:%d: column %d: unknown column %q is ignored", f.name, f.skipped+1, i+1, short(f.columns[i].Name)))
+		list = append(list, fmt.Sprintf("%s:%d: column %d: unknown column %q is ignored", f.name, f.headerLine, i+1, short(f.columns[i].Name)))
 	}
 	return list
 }
 
-// read returns the next record, which may have at most textfile.MaxRecord bytes, or io.EOF.
-func (f *rowFile) read() ([]string, error) {
-	const quoting = "if a value contains a quotation mark, enclose the value in quotation marks and double each quotation mark inside it"
-	f.record.StartRecord(f.csv.InputOffset())
-	values, err := f.csv.Read()
-	if errors.Is(err, textfile.ErrLongRecord) {
-		return nil, fmt.Errorf("%s:%d: %w; %s", f.name, f.line+1, textfile.ErrLongRecord, quoting)
+// read returns the next record or io.EOF. Malformed quoting is an error, because the following rows may be misread too.
+func (f *rowFile) read() (table.Row, error) {
+	record, err := f.csv.Read()
+	if bad, ok := errors.AsType[*table.Error](err); ok {
+		record = table.Row{Line: bad.Line, Fault: bad.Text}
 	}
-	if bad, ok := errors.AsType[*csv.ParseError](err); ok {
-		return nil, fmt.Errorf("%s:%d: %w; %s", f.name, f.skipped+bad.StartLine, bad.Err, quoting)
+	if record.Fault != "" {
+		return record, fmt.Errorf("%s:%d: %s", f.name, record.Line, record.Fault)
 	}
-	if errors.Is(err, io.EOF) {
-		return nil, io.EOF
+	if err != nil && !errors.Is(err, io.EOF) {
+		return record, fmt.Errorf("%s: %w", f.name, err)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", f.name, err)
-	}
-	last := len(values) - 1
-	line, _ := f.csv.FieldPos(last)
-	f.line = f.skipped + line + strings.Count(values[last], "\n")
-	return values, nil
+	return record, err
 }
 
 // next returns the next row and the line on which it starts, or io.EOF. A row that does not fit the header has
 // Unread set. A row of only separators is returned empty, not dropped: an interrupted import resumes by row number.
 func (f *rowFile) next() (row gateway.ImportRow, line int, err error) {
-	values, err := f.read()
+	record, err := f.read()
 	if err != nil {
 		return row, 0, err
 	}
-	line, _ = f.csv.FieldPos(0)
-	line += f.skipped
-	for i, v := range values {
+	for i, v := range record.Cells {
 		unread := ""
 		switch v = strings.TrimSpace(v); {
 		case v == "":
 		case i >= len(f.columns):
 			unread = fmt.Sprintf("the row has %d values, but the header has %d columns: quote values that contain the separator",
-				len(values), len(f.columns))
+				len(record.Cells), len(f.columns))
 		case f.columns[i].Name == "":
 			unread = fmt.Sprintf("the row has a value in column %d, which has no name in the header", i+1)
 		case f.columns[i].Value == nil: // an ignored column
@@ -184,10 +167,10 @@ func (f *rowFile) next() (row gateway.ImportRow, line int, err error) {
 			*f.columns[i].Value(&row) = v
 		}
 		if unread != "" {
-			return gateway.ImportRow{Unread: unread}, line, nil
+			return gateway.ImportRow{Unread: unread}, record.Line, nil
 		}
 	}
-	return row, line, nil
+	return row, record.Line, nil
 }
 
 // countRows returns the digest of a file and its number of rows. It finds faults in the header and in quoting

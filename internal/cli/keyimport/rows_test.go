@@ -77,3 +77,36 @@ func TestAColumnThatMayStandForAMissingOneIsRefused(t *testing.T) {
 		}
 	}
 }
+
+// An interrupted import resumes by row number, also after an upgrade.
+func TestEveryLineWithACharacterCountsAsARow(t *testing.T) {
+	_, rows, err := countRows("keys.csv", strings.NewReader("partner,kind\n\n,\n  \n\"\"\npartner,kind\n\"a\n\nb\",c\n\n"))
+	if err != nil || rows != 5 {
+		t.Errorf("%d rows, %v; want 5", rows, err)
+	}
+}
+
+func TestAKeyInAnUnknownEncodingIsNotGuessed(t *testing.T) {
+	f, err := readRows("keys.csv", strings.NewReader("partner,kind,number\nacme,document,\xa3\xf3d\x9f-1\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if row, line, err := f.next(); err != nil || line != 2 || !strings.Contains(row.Unread, "UTF-8") {
+		t.Errorf("line %d: %+v, %v", line, row, err)
+	}
+}
+
+func TestAFileThatCouldBeMisreadIsRefusedByLine(t *testing.T) {
+	for text, want := range map[string]string{
+		"Title\npartner\tkind\tid\n\nacme\ttransport\t \"1\"\n":   "keys.csv:4: an unquoted value",
+		"partner,kind,id\nacme,transport,\"1\nacme,transport,2\n": "keys.csv:2: a quoted value is not closed",
+		"partner,id\nacme,1,2\n":                                  "keys.csv:1: the required column kind",
+		"p\x00,\x00k\x00\n\x00":                                   "keys.csv:1: the file contains NUL",
+		"":                                                        "keys.csv:1: expected a header",
+		"PK\x03\x04":                                              "keys.csv is a spreadsheet workbook",
+	} {
+		if _, _, err := countRows("keys.csv", strings.NewReader(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%q: got %v, want %s", text, err, want)
+		}
+	}
+}

@@ -41,7 +41,8 @@ func Read(names []string, stdin io.Reader, getenv func(string) (string, bool)) (
 		if err != nil {
 			return nil, err
 		}
-		if guideFile.Match(textfile.Decode(text)) && name != "-" && !slices.Contains(names, name) {
+		decoded, _ := textfile.Decode(text) // reader.Read reports the error
+		if guideFile.Match(decoded) && name != "-" && !slices.Contains(names, name) {
 			continue // found in a directory; a partner refers to it
 		}
 		read, err := reader.Read(name, text)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
 )
 
 // rowsBelowHeader reads text below a header that sets the comma as the separator.
@@ -44,6 +46,21 @@ func TestQuotationMarks(t *testing.T) {
 		}
 		if got := strings.Join(got, ", "); got != want {
 			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestUTF16WithoutAByteOrderMarkIsRefused(t *testing.T) {
+	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
+		for _, text := range []string{"a,b,c\r\n1,2,3\r\n", "\na,b\n1,2", `"a","b"`, "Title\na\tb\tc\n"} {
+			file, err := unicode.UTF16(order, unicode.IgnoreBOM).NewEncoder().Bytes([]byte(text))
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = ReadAll(file, 1000, Options{IsHeader: func(names []string) bool { return names[0] == "a" }})
+			if err == nil || !strings.Contains(err.Error(), "byte order mark") {
+				t.Errorf("%q: %v", file, err)
+			}
 		}
 	}
 }

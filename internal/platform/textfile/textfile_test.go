@@ -15,8 +15,8 @@ import (
 func TestEncodingsAndLineEndsGiveTheSameText(t *testing.T) {
 	const want = "id: a\n\nname: Müller\n"
 	crlf := strings.ReplaceAll(want, "\n", "\r\n")
-	utf16 := func(order unicode.Endianness, bom unicode.BOMPolicy) string {
-		text, err := unicode.UTF16(order, bom).NewEncoder().String(crlf)
+	utf16 := func(order unicode.Endianness) string {
+		text, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().String(crlf)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -27,13 +27,11 @@ func TestEncodingsAndLineEndsGiveTheSameText(t *testing.T) {
 		"UTF-8 with BOM":    "\ufeff" + want,
 		"CRLF":              crlf,
 		"CR":                strings.ReplaceAll(want, "\n", "\r"),
-		"UTF-16LE":          utf16(unicode.LittleEndian, unicode.IgnoreBOM),
-		"UTF-16BE":          utf16(unicode.BigEndian, unicode.IgnoreBOM),
-		"UTF-16LE with BOM": utf16(unicode.LittleEndian, unicode.UseBOM),
-		"UTF-16BE with BOM": utf16(unicode.BigEndian, unicode.UseBOM),
+		"UTF-16LE with BOM": utf16(unicode.LittleEndian),
+		"UTF-16BE with BOM": utf16(unicode.BigEndian),
 	} {
-		if got := string(textfile.Decode([]byte(text))); got != want {
-			t.Errorf("%s: Decode = %q", name, got)
+		if got, err := textfile.Decode([]byte(text)); err != nil || string(got) != want {
+			t.Errorf("%s: Decode = %q, %v", name, got, err)
 		}
 		got, err := io.ReadAll(textfile.NewReader(iotest.OneByteReader(strings.NewReader(text))))
 		if err != nil || string(got) != want {
@@ -44,8 +42,8 @@ func TestEncodingsAndLineEndsGiveTheSameText(t *testing.T) {
 
 func TestInvalidUTF8PassesThrough(t *testing.T) {
 	for text, want := range map[string]string{"M\xfcller": "M\xfcller", "\ufeffM\xfcller": "M\xfcller", "a": "a", "": ""} {
-		if got := string(textfile.Decode([]byte(text))); got != want {
-			t.Errorf("Decode(%q) = %q", text, got)
+		if got, err := textfile.Decode([]byte(text)); err != nil || string(got) != want {
+			t.Errorf("Decode(%q) = %q, %v", text, got, err)
 		}
 	}
 }
@@ -53,5 +51,13 @@ func TestInvalidUTF8PassesThrough(t *testing.T) {
 func TestReadErrorIsReturned(t *testing.T) {
 	if _, err := io.ReadAll(textfile.NewReader(iotest.ErrReader(io.ErrClosedPipe))); !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestUTF16WithoutAByteOrderMarkIsRefused(t *testing.T) {
+	for _, text := range []string{"a\x00:\x00", "\x00a\x00:"} {
+		if got, err := textfile.Decode([]byte(text)); !errors.Is(err, textfile.ErrNUL) {
+			t.Errorf("Decode(%q) = %q, %v", text, got, err)
+		}
 	}
 }
