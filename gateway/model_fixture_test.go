@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
 )
@@ -320,7 +321,7 @@ func (m *machine) purge(t *rapid.T) {
 	t.Logf("purge %s, on which is held %d", k.id, k.holds())
 	m.execute(t, `update inbox set purge_on = (now() at time zone 'utc')::date - 10 where partner_id = $1 and message_id = $2`, m.partner, k.id)
 	m.execute(t, `update purge set seen_at = now()`) // the database was made some time ago
-	p := purge.Purger{Pool: m.Pool, Partners: &partners.Store{Pool: m.Pool}, NewID: m.NewID, Node: "model", Log: slog.New(slog.DiscardHandler)}
+	p := purge.Purger{Pool: m.Pool, Layer: payables.Purge(), Partners: &partners.Store{Pool: m.Pool}, NewID: m.NewID, Node: "model", Log: slog.New(slog.DiscardHandler)}
 	if r, err := p.Run(context.Background(), ""); err != nil || r.State != purge.Done {
 		t.Fatalf("purge: %+v, %v", r, err)
 	}

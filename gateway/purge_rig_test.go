@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/store/journal"
@@ -42,7 +43,7 @@ func newAged(t *testing.T, at time.Time, retention string) *aged {
 	a.Now, a.NewID = clock.Now, clock.NewID
 	a.store = &partners.Store{Pool: clock.Pool, Now: clock.Now, NewID: clock.NewID}
 	a.directory = &partners.Directory{Store: a.store}
-	a.purger = &purge.Purger{Pool: clock.Pool, Partners: a.store, NewID: clock.NewID, Node: "one", Log: a.Log}
+	a.purger = &purge.Purger{Pool: clock.Pool, Layer: payables.Purge(), Partners: a.store, NewID: clock.NewID, Node: "one", Log: a.Log}
 	a.by = map[string]*partners.Partner{}
 	if _, err := a.Pool.Exec(t.Context(), `update purge set seen_at = now()`); err != nil { // the migration recorded the real time
 		t.Fatal(err)

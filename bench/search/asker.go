@@ -25,6 +25,7 @@ import (
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/projection/baselines"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/store/accounts"
@@ -85,7 +86,7 @@ func newAsker(ctx context.Context, url string) (*asker, error) {
 	api.Record = func(context.Context, accounts.Entry) error { return nil } // exports must not change the audit searches
 	api.Gateway.Log, api.Gateway.Now = api.Log, time.Now
 	api.Gateway.Partner = func(string) *partners.Partner { return nil }
-	api.Purger, api.Habits = &purge.Purger{Pool: pool, Partners: api.Partners}, baselines.Store{Pool: pool}
+	api.Purger, api.Habits = &purge.Purger{Pool: pool, Layer: payables.Purge(), Partners: api.Partners}, baselines.Store{Pool: pool}
 	api.Subscriptions, api.Sources = outbox.Subscriptions{Pool: pool}, store.Store{Pool: pool}
 	api.Expiries = func(context.Context, time.Time) ([]outbox.Expiry, error) { return nil, nil }
 	api.Submissions = &submit.Service{Store: &outbound.Store{Pool: pool}}

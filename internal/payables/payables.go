@@ -10,10 +10,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/google/uuid"
-	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
-
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/books"
@@ -22,11 +18,10 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/payables/respond"
-	"github.com/edigw/edigw/internal/postgres/pgpartition"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/conversion"
 	"github.com/edigw/edigw/internal/projection/lost"
-	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/store/expiry"
 )
 
@@ -94,27 +89,10 @@ func Timers() []string {
 	)
 }
 
-// PurgeSteps is the layer's part in a purge. It needs no Layer, so that a program without one still spares open work.
-type PurgeSteps struct {
-	// OpenWork returns the reason to keep each of the expired documents that must stay. With lock, the others cannot gain
-	// such a reason until the transaction ends.
-	OpenWork func(ctx context.Context, q pgpartition.Querier, refs documents.Refs, lock bool) (map[uuid.UUID]string, error)
-	// Forget precedes the deletion of documents, in the same transaction.
-	Forget func(ctx context.Context, tx pgx.Tx, expired []documents.Due) error
-	// ForgetSent does the same for a partner's outbound messages.
-	ForgetSent func(ctx context.Context, tx pgpartition.Querier, partner string, messages []uuid.UUID) error
-	// ExpireIndex deletes the entries in the invoice index that precede their partner's time. The zero time precedes everything.
-	ExpireIndex func(ctx context.Context, pool *pgxpool.Pool, before map[string]time.Time) error
-	// Records delete the layer's lasting records, in this order.
-	Records []expiry.Func
-	// ImportedNumbers and Accounts wrap the deletion of the core's records on which payment checks also rely.
-	ImportedNumbers, Accounts func(expiry.Func) expiry.Func
-}
-
-// Purge returns the purge steps.
-func Purge() PurgeSteps {
+// Purge returns the purge steps. They also apply while payment checks are off, because earlier work may remain.
+func Purge() *purge.Layer {
 	const invoice, order, account = model.ClassInvoice, model.ClassOrder, payment.ClassAccount
-	return PurgeSteps{
+	return &purge.Layer{
 		OpenWork:    openWork,
 		Forget:      forgetDocuments,
 		ForgetSent:  forgetSent,

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/periodic"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/restore/recovery"
@@ -105,6 +106,7 @@ func (s *Server) preparePurge() error {
 	}
 	p := &purgeScheduler{every: c.PurgeEvery, hours: day, log: s.log, Purger: &purge.Purger{
 		Pool: s.database.Pool, Partners: s.Admin.partners, Archive: s.archive, Rest: purge.Gently, NewID: s.clock.NewID, Log: s.log,
+		Layer:   payables.Purge(),
 		Records: []expiry.Func{store.ExpireRecords, recovery.ExpireMessages, recovery.ExpireDecisions, recovery.ExpireDeliveries},
 		Node:    fmt.Sprintf("%s, process %d", node, os.Getpid()),
 		Hook:    func(point string) { s.hook("purge " + point) },

@@ -14,6 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
@@ -42,7 +43,7 @@ func (r *rig) stand(from string) {
 }
 
 func (r *rig) purger() *purge.Purger {
-	return &purge.Purger{Pool: r.pool, Partners: r.directory.Store, NewID: r.newID, Node: "one", Log: slog.New(slog.NewTextHandler(io.Discard, nil))}
+	return &purge.Purger{Pool: r.pool, Layer: payables.Purge(), Partners: r.directory.Store, NewID: r.newID, Node: "one", Log: slog.New(slog.NewTextHandler(io.Discard, nil))}
 }
 
 // set moves the clock of the database at once, and makes the months that are needed.

@@ -103,7 +103,7 @@ func newRig(t *testing.T, arrivals []arrival) *rig {
 		Matcher: &matching.Matcher{Pool: pool, Partner: directory.Partner, Partners: directory.Partners, Organisation: directory.Organisation,
 			Now: clock.Now, NewID: clock.NewID, Log: log, Outbound: &outbound.Store{Pool: pool}, Decisions: payment.Decisions}}
 	return &rig{Gateway: g, t: t, clock: clock, payments: payments, payloads: map[dedup.Ref]map[[32]byte]*transmission{},
-		purger: &purge.Purger{Pool: pool, Partners: store, NewID: clock.NewID, Node: "one", Log: log},
+		purger: &purge.Purger{Pool: pool, Layer: payables.Purge(), Partners: store, NewID: clock.NewID, Node: "one", Log: log},
 		queue: queue.New(&backend.Services{Accounts: &accounts.Store{Pool: pool}, Partners: store, Directory: directory,
 			Inbox: dedup.Inbox{Pool: pool}, Alerts: dedup.Alerts{Pool: pool}, Documents: documents.Store{Pool: pool}, Gateway: g})}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/retention/inventory"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -16,6 +15,9 @@ import (
 // Inventory lists the data that is stored about a current or former partner, also while the purge is blocked. The error
 // wraps partners.ErrUnknown if the ID has never been configured.
 func (p *Purger) Inventory(ctx context.Context, partner string, log inventory.ReceiptLog) (*inventory.Inventory, error) {
+	if p.Layer == nil {
+		return nil, ErrNoLayer
+	}
 	all, err := p.Partners.Retentions(ctx)
 	if err != nil {
 		return nil, err
@@ -56,7 +58,7 @@ func (s *Standing) dueReason() string {
 func (r *run) inventoryReader() *inventory.Reader {
 	return &inventory.Reader{Pool: r.Pool, Retentions: r.rules.Retentions, Page: max(r.Batch, 0),
 		OpenWork: func(ctx context.Context, refs documents.Refs) (map[uuid.UUID]string, error) {
-			return payables.Purge().OpenWork(ctx, r.Pool, refs, false)
+			return r.Layer.OpenWork(ctx, r.Pool, refs, false)
 		}}
 }
 

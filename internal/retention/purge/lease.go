@@ -30,6 +30,9 @@ const leaseValid = `coalesce(lease_until > now() and lease_until < now() + ` + l
 // Begin takes the lease and creates the report for a new run, which resumes any interrupted run. If the error is
 // ErrElsewhere or ErrPaused, no report is created. After a clock jump, the run is recorded as refused.
 func (p *Purger) Begin(ctx context.Context, by string) (*Report, error) {
+	if p.Layer == nil {
+		return nil, ErrNoLayer
+	}
 	if err := p.Look(ctx); err != nil {
 		return nil, err
 	}

@@ -29,6 +29,9 @@ const PreviewEnds = 5 * time.Minute
 // from one database snapshot. Preview uses the retention periods in force. The set argument overrides the periods of
 // individual partners, with no grace period.
 func (p *Purger) Preview(ctx context.Context, set map[string]partners.Retention) (*Foreseen, error) {
+	if p.Layer == nil {
+		return nil, ErrNoLayer
+	}
 	ctx, cancel := context.WithTimeout(ctx, PreviewEnds)
 	defer cancel()
 	r := &run{Purger: p, preview: true, tally: tally{}}

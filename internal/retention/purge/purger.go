@@ -15,10 +15,11 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Purger runs purges. Pool, Partners and NewID are required.
+// Purger runs purges. Pool, Partners, Layer and NewID are required.
 type Purger struct {
 	Pool     *pgxpool.Pool
 	Partners *partners.Store
+	Layer    *Layer
 	NewID    func() uuid.UUID
 	Node     string // name of this process, shown to operators
 	Log      *slog.Logger

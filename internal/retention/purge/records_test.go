@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/store/expiry"
@@ -30,6 +31,7 @@ func newRig(t *testing.T) *rig {
 	c := pgtest.NewClock(t, time.Date(2027, 1, 10, 12, 0, 0, 0, time.UTC))
 	r := &rig{Clock: c, t: t, purger: &purge.Purger{
 		Pool: c.Pool, Partners: &partners.Store{Pool: c.Pool, Now: c.Now, NewID: c.NewID}, NewID: c.NewID, Batch: 2,
+		Layer:   payables.Purge(),
 		Log:     slog.New(slog.DiscardHandler),
 		Records: []expiry.Func{store.ExpireRecords, recovery.ExpireMessages, recovery.ExpireDecisions, recovery.ExpireDeliveries},
 	}}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/inbound/held"
-	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/postgres/pgpartition"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/baselines"
@@ -41,7 +40,7 @@ func (r *run) purgeDocumentsExcept(ctx context.Context, except []string) error {
 		if len(expired) == 0 {
 			return true, nil
 		}
-		if err := payables.Purge().Forget(ctx, tx, expired); err != nil {
+		if err := r.Layer.Forget(ctx, tx, expired); err != nil {
 			return false, err
 		}
 		owners, ids := refsOf(expired).Arrays()
@@ -104,7 +103,7 @@ func (r *run) keepDocuments(ctx context.Context, q pgpartition.Querier, list []d
 	for i, d := range list {
 		refs[i], ids[i] = dedup.Ref{Partner: d.Partner, ID: d.MessageID}, d.ID
 	}
-	open, err := payables.Purge().OpenWork(ctx, q, refsOf(list), lock)
+	open, err := r.Layer.OpenWork(ctx, q, refsOf(list), lock)
 	if err != nil {
 		return nil, err
 	}
@@ -226,7 +225,7 @@ func (r *run) purgeFigures(ctx context.Context) error {
 			before[id] = r.rules.figureCutoff(id)
 		}
 	}
-	return payables.Purge().ExpireIndex(ctx, r.Pool, before)
+	return r.Layer.ExpireIndex(ctx, r.Pool, before)
 }
 
 // figureCutoff returns the zero time for a partner that is under legal hold or keeps its invoices forever.

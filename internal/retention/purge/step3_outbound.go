@@ -7,7 +7,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/payables"
 )
 
 type outboundKind struct {
@@ -15,11 +14,12 @@ type outboundKind struct {
 	purge outbound.Purge
 }
 
-// The data of submitted documents, in the order in which it expires.
-var (
-	outboundContent  = outboundKind{"outbound_content", outbound.PurgeContent}
-	outboundMessages = outboundKind{"outbound_messages", outbound.PurgeMessages(payables.Purge().ForgetSent)}
-)
+// The data of submitted documents expires in two stages: first the content, then the messages.
+var outboundContent = outboundKind{"outbound_content", outbound.PurgeContent}
+
+func (r *run) outboundMessages() outboundKind {
+	return outboundKind{"outbound_messages", outbound.PurgeMessages(r.Layer.ForgetSent)}
+}
 
 // outboundBatch is the number of messages deleted in one transaction. It is small because one message can be large.
 const outboundBatch = 100
@@ -40,8 +40,9 @@ func (r *run) purgeOutbound(ctx context.Context) error {
 			if p == nil || p.InForce.LegalHold {
 				return false, nil
 			}
-			has, err := outboundMessages.purge(ctx, tx, partner, p.InForce, r.rules.Now, outboundBatch, true)
-			t.add(partner, outboundMessages.name, "", has)
+			messages := r.outboundMessages()
+			has, err := messages.purge(ctx, tx, partner, p.InForce, r.rules.Now, outboundBatch, true)
+			t.add(partner, messages.name, "", has)
 			return has.Rows == outboundBatch, err
 		}); err != nil {
 			return err
@@ -108,7 +109,7 @@ func (r *run) previewOutbound(ctx context.Context, tx pgx.Tx) error {
 		if p == nil || p.InForce.LegalHold {
 			continue
 		}
-		for _, kind := range []outboundKind{outboundContent, outboundMessages} {
+		for _, kind := range []outboundKind{outboundContent, r.outboundMessages()} {
 			has, err := kind.purge(ctx, tx, partner, p.InForce, r.rules.Now, math.MaxInt32, false)
 			if err != nil {
 				return err

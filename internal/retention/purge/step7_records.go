@@ -9,7 +9,6 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/postgres/pgpartition"
 	"github.com/edigw/edigw/internal/projection/baselines"
 	"github.com/edigw/edigw/internal/retention/inventory"
@@ -33,9 +32,8 @@ type recordRule struct {
 
 // recordRules lists every kind of record that outlasts messages and documents.
 func (r *run) recordRules() []recordRule {
-	layer := payables.Purge()
 	list := []recordRule{
-		{expire: layer.ImportedNumbers(dedup.ExpireImportedNumbers), dedup: true},
+		{expire: r.Layer.ImportedNumbers(dedup.ExpireImportedNumbers), dedup: true},
 		{expire: partners.ExpireRevisions, dedup: true},
 		{expire: outbound.ExpireForgotten, dedup: true},
 	}
@@ -44,12 +42,12 @@ func (r *run) recordRules() []recordRule {
 		accounts.ExpireAssignments,
 		partners.ExpireTokens,
 		dedup.ExpireImports,
-		layer.Accounts(documents.ExpireAccounts),
+		r.Layer.Accounts(documents.ExpireAccounts),
 		baselines.ExpireSeries,
 		baselines.ExpireEvidence,
 		health.ExpireFailures,
 		expireReports,
-	}, layer.Records, r.Records) {
+	}, r.Layer.Records, r.Records) {
 		list = append(list, recordRule{expire: expire})
 	}
 	return list

@@ -222,7 +222,7 @@ func New(t *testing.T) *Rig {
 		Record: func(ctx context.Context, e accounts.Entry) error {
 			return pgx.BeginFunc(ctx, r.Pool, func(tx pgx.Tx) error { return people.Audit(ctx, tx, e) })
 		},
-		Purger: &purge.Purger{Pool: r.Pool, Partners: store, NewID: uuid.New, Node: "here", Log: log},
+		Purger: &purge.Purger{Pool: r.Pool, Layer: payables.Purge(), Partners: store, NewID: uuid.New, Node: "here", Log: log},
 		Purge: func(ctx context.Context, by accounts.Identity) (*purge.Report, error) {
 			begun, err := r.Services.Purger.Begin(ctx, by.Person)
 			if err != nil {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/retention/purge"
@@ -18,7 +19,7 @@ func TestSentInvoiceIsArchivedBeforeItsContentIsPurged(t *testing.T) {
 	sent, err := io.ReadAll(r.Store.Content(t.Context(), r.is(invoice, outbound.Delivered)))
 	r.check(err)
 	r.exec(`update outbound_message set finished_at = finished_at - interval '100 days'`)
-	p := &purge.Purger{Pool: r.pool, Partners: r.directory.Store, NewID: r.Store.NewID, Node: "test", Log: r.relay.Log}
+	p := &purge.Purger{Pool: r.pool, Layer: payables.Purge(), Partners: r.directory.Store, NewID: r.Store.NewID, Node: "test", Log: r.relay.Log}
 	_, err = p.Run(t.Context(), "")
 	if r.check(err); !r.is(invoice, outbound.Delivered).Purged() {
 		t.Fatal("the content was not purged")
@@ -57,7 +58,7 @@ func TestSentInvoiceThatCommitsBehindTheCursorIsArchived(t *testing.T) {
 	expectArchived("before the late commit", 1)
 
 	r.exec(`update outbound_message set finished_at = now() - interval '101 days' where idempotency_key = 'late'`)
-	p := &purge.Purger{Pool: r.pool, Partners: r.directory.Store, Archive: a, NewID: r.Store.NewID, Node: "test", Log: r.relay.Log}
+	p := &purge.Purger{Pool: r.pool, Layer: payables.Purge(), Partners: r.directory.Store, Archive: a, NewID: r.Store.NewID, Node: "test", Log: r.relay.Log}
 	_, err := p.Run(t.Context(), "")
 	if r.check(err); !r.is(late, outbound.Delivered).Purged() {
 		t.Fatal("the content was not purged")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/partners"
@@ -224,7 +225,7 @@ func TestPurgeRunDeletesExpiredContent(t *testing.T) {
 	old, recent := r.submit("a", invoic("1", "RE-1"), outbound.Queued), r.submit("b", invoic("1", "RE-2"), outbound.Queued)
 	r.drain()
 	r.exec(`update outbound_message set finished_at = finished_at - interval '30 years' where idempotency_key = 'a'`)
-	p := &purge.Purger{Pool: r.pool, Partners: r.directory.Store, NewID: r.Store.NewID, Node: "test", Log: r.relay.Log}
+	p := &purge.Purger{Pool: r.pool, Layer: payables.Purge(), Partners: r.directory.Store, NewID: r.Store.NewID, Node: "test", Log: r.relay.Log}
 	preview, err := p.Preview(t.Context(), nil)
 	r.check(err)
 	report, err := p.Begin(t.Context(), "operator")

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/retention/purge"
 )
@@ -48,7 +49,7 @@ func TestTheArchiveAndThePurgeVisitOnlyPartnersWithWork(t *testing.T) {
 				r.purge()
 				queries.Store(0)
 				r.must(drain(t.Context(), &archive.Worker{Archive: counted, Partners: r.store, Name: "one"}))
-				p := &purge.Purger{Pool: pool, Partners: r.store, NewID: r.NewID, Archive: counted, Log: r.gateway.Log}
+				p := &purge.Purger{Pool: pool, Layer: payables.Purge(), Partners: r.store, NewID: r.NewID, Archive: counted, Log: r.gateway.Log}
 				_, err := p.Run(t.Context(), "")
 				r.must(err)
 				_, err = p.Preview(t.Context(), nil)

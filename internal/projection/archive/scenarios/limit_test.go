@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/retention/inventory"
 	"github.com/edigw/edigw/internal/retention/purge"
 )
@@ -25,7 +26,7 @@ func newLimitRig(t *testing.T, retention string) *rig {
 // purgeAsPreviewed leaves out the kinds that a run creates or repacks before it deletes them.
 func (r *rig) purgeAsPreviewed() {
 	r.t.Helper()
-	preview, err := (&purge.Purger{Pool: r.Pool, Partners: r.store}).Preview(r.t.Context(), nil)
+	preview, err := (&purge.Purger{Pool: r.Pool, Layer: payables.Purge(), Partners: r.store}).Preview(r.t.Context(), nil)
 	r.must(err)
 	report := r.tryPurge()
 	if report.State != purge.Done {

@@ -22,6 +22,7 @@ import (
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/outbound/originals"
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/internal/retention/inventory"
@@ -245,7 +246,7 @@ func TestDecisionDuringAPurgeKeepsThePayloadOfItsEvent(t *testing.T) {
 	r.days(65)
 
 	var decided sync.Once
-	purger := &purge.Purger{Pool: r.Pool, Partners: r.store, Archive: r.archive, NewID: r.NewID, Log: r.gateway.Log}
+	purger := &purge.Purger{Pool: r.Pool, Layer: payables.Purge(), Partners: r.store, Archive: r.archive, NewID: r.NewID, Log: r.gateway.Log}
 	purger.Hook = func(at string) {
 		if at == "dropped" { // the purge has read the undelivered events
 			decided.Do(s.replace)
@@ -457,7 +458,7 @@ func (s *subject) resume() {
 }
 
 func (s *subject) nextDeletion(kind string) time.Time {
-	v, err := (&purge.Purger{Pool: s.Pool, Partners: s.store}).Inventory(s.t.Context(), s.Partner, inventory.ReceiptLog{})
+	v, err := (&purge.Purger{Pool: s.Pool, Layer: payables.Purge(), Partners: s.store}).Inventory(s.t.Context(), s.Partner, inventory.ReceiptLog{})
 	s.must(err)
 	return v.Items[slices.IndexFunc(v.Items, func(d inventory.StoredData) bool { return d.Kind == kind })].NextDeletion
 }
@@ -467,7 +468,7 @@ func (s *subject) expectDelays(kinds []string, reason string) {
 	if len(kinds) == 0 {
 		return
 	}
-	v, err := (&purge.Purger{Pool: s.Pool, Partners: s.store}).Inventory(s.t.Context(), s.Partner, inventory.ReceiptLog{})
+	v, err := (&purge.Purger{Pool: s.Pool, Layer: payables.Purge(), Partners: s.store}).Inventory(s.t.Context(), s.Partner, inventory.ReceiptLog{})
 	s.must(err)
 	var reported []inventory.OverdueData
 	for _, item := range v.Items {

@@ -20,6 +20,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/format/readers"
+	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/objects"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/retention/purge"
@@ -180,7 +181,7 @@ func (r *rig) work() {
 
 func (r *rig) tryPurge() *purge.Report {
 	r.t.Helper()
-	p := &purge.Purger{Pool: r.Pool, Partners: r.store, NewID: r.NewID, Archive: r.archive, Log: r.gateway.Log}
+	p := &purge.Purger{Pool: r.Pool, Layer: payables.Purge(), Partners: r.store, NewID: r.NewID, Archive: r.archive, Log: r.gateway.Log}
 	report, err := p.Run(r.t.Context(), "")
 	if report == nil {
 		r.t.Fatal(err)
