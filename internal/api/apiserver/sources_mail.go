@@ -139,7 +139,7 @@ func (c *call) receiveMail(m *keptMail, assignment *store.Assignment, claim stor
 		return response, err
 	}
 	arrived := time.Unix(m.record.ID.Time().UnixTime()) // Received is renewed when the email is fetched again
-	result, err := c.api.ReceiveMail(source.WithArrival(c.ctx(), arrived), m.spec, m.content, assignment.Partner)
+	result, err := c.api.ReceiveMail(c.ctx(), m.spec, m.content, assignment.Partner, arrived)
 	if err != nil {
 		return response, err
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -44,8 +45,8 @@ func TestMailIsAssignedOnceAndAudited(t *testing.T) {
 	}
 	// After an unknown result, it cannot.
 	receive := r.Services.ReceiveMail
-	r.Services.ReceiveMail = func(ctx context.Context, spec *source.Spec, content []byte, partner string) (source.MailResult, error) {
-		_, err := receive(ctx, spec, content, partner)
+	r.Services.ReceiveMail = func(ctx context.Context, spec *source.Spec, content []byte, partner string, arrived time.Time) (source.MailResult, error) {
+		_, err := receive(ctx, spec, content, partner, arrived)
 		return source.MailResult{}, errors.Join(err, errors.New("connection lost"))
 	}
 	assign("acme", http.StatusInternalServerError)

@@ -130,7 +130,7 @@ type Services struct {
 	// RefuseSource returns a *source.SpecError if the egress policy forbids a source's address.
 	RefuseSource func(*source.Spec) error
 	// ReceiveMail receives an email that an operator has assigned to a partner; see source.Host.ReceiveMail.
-	ReceiveMail func(ctx context.Context, spec *source.Spec, content []byte, partner string) (source.MailResult, error)
+	ReceiveMail func(ctx context.Context, spec *source.Spec, content []byte, partner string, arrived time.Time) (source.MailResult, error)
 	// Connections tests subscriptions and sources, and stores their secrets.
 	Connections Connections
 	// SignEvidence signs a manifest for an organisation. The error wraps ErrUnsigned if the organisation has no

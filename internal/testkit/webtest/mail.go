@@ -3,6 +3,7 @@ package webtest
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -43,9 +44,9 @@ func (r *Rig) KeepMail(body string) string {
 }
 
 // receiveMail implements backend.Services.ReceiveMail.
-func (r *Rig) receiveMail(ctx context.Context, spec *source.Spec, content []byte, partner string) (source.MailResult, error) {
+func (r *Rig) receiveMail(ctx context.Context, spec *source.Spec, content []byte, partner string, arrived time.Time) (source.MailResult, error) {
 	host := &source.Host{Gateway: r.Gateway, Receive: r.Gateway.Receive, MaxBody: 1 << 20, Log: r.Gateway.Log}
-	return host.ReceiveMail(ctx, spec, content, partner)
+	return host.ReceiveMail(ctx, spec, content, partner, arrived)
 }
 
 // ProposeMail is like KeepMail for an invoice, and has the operator propose to assign it to acme.

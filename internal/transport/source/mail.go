@@ -70,22 +70,14 @@ func (m *mail) origin() string {
 	return "from=" + printable(m.From, 120) + " message-id=" + printable(m.MessageID, 200)
 }
 
-type arrivalKey struct{}
-
-// WithArrival tells ReceiveMail when the email was first stored. The time travels in the context because the signature of
-// backend.Services.ReceiveMail is released.
-func WithArrival(ctx context.Context, arrived time.Time) context.Context {
-	return context.WithValue(ctx, arrivalKey{}, arrived)
-}
-
 // ReceiveMail receives a stored email from the partner to which an operator has assigned it. After an error, the email
-// may or may not have been received, and the call can be repeated. See also WithArrival.
-func (h *Host) ReceiveMail(ctx context.Context, spec *Spec, content []byte, partner string) (MailResult, error) {
+// may or may not have been received, and the call can be repeated. arrived is when the email was first stored.
+func (h *Host) ReceiveMail(ctx context.Context, spec *Spec, content []byte, partner string, arrived time.Time) (MailResult, error) {
 	m, err := newMail(edi.Bytes(content))
 	if err != nil {
 		return MailResult{}, err
 	}
-	m.arrived, _ = ctx.Value(arrivalKey{}).(time.Time)
+	m.arrived = arrived
 	p := h.Gateway.Partner(partner)
 	result, err := h.NewEnv(spec).receiveMail(ctx, m, partner, true)
 	if err == nil && result.Unresolved == nil && p != nil && p.Testing { // it may be the first real invoice of a new supplier

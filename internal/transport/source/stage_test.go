@@ -44,11 +44,11 @@ func TestEmailFromTheTestingStageIsNotPostedByAssigningIt(t *testing.T) {
 	r.applyPartners(strings.Replace(configuration, "types: [INVOIC]", "types: [INVOIC, CII-INVOICE]", 1))
 	during, env := r.endedStage(), r.env(source.Spec{Partner: "acme"})
 	email := invoiceEmail()
-	result, err := r.ReceiveMail(source.WithArrival(t.Context(), during), env.Spec, email, "acme")
+	result, err := r.ReceiveMail(t.Context(), env.Spec, email, "acme", during)
 	if r.check(err); result.Unresolved == nil || result.Unresolved.Reason != stagekey.SentInTesting || len(r.posted()) > 0 {
 		t.Fatalf("posted %v, with the result %+v", r.posted(), result.Unresolved)
 	}
-	_, err = r.ReceiveMail(source.WithArrival(t.Context(), time.Now()), env.Spec, email, "acme")
+	_, err = r.ReceiveMail(t.Context(), env.Spec, email, "acme", time.Now())
 	r.check(err)
 	equal(t, "posted", []string{"RE-1"}, r.posted())
 }
@@ -63,13 +63,13 @@ func TestEmailThatIsAssignedInTestingCanStillBePosted(t *testing.T) {
 	r := newRig(t)
 	arrived, spec := time.Now().Add(-time.Minute), r.env(source.Spec{Partner: "acme"}).Spec
 	r.applyPartners("kind: Partner\nid: dune\norganisation: north\nstage: testing\n")
-	result, err := r.ReceiveMail(source.WithArrival(t.Context(), arrived), spec, invoiceEmail(), "dune")
+	result, err := r.ReceiveMail(t.Context(), spec, invoiceEmail(), "dune", arrived)
 	if r.check(err); result.Unresolved == nil || result.Unresolved.Reason != stagekey.SentInTesting || len(r.posted()) > 0 {
 		t.Fatalf("posted %v, with the result %+v", r.posted(), result.Unresolved)
 	}
 	r.change(r.directory.Store.GoLive("dune", 1, nil))
 	r.check(r.directory.Load(t.Context()))
-	result, err = r.ReceiveMail(source.WithArrival(t.Context(), arrived), spec, invoiceEmail(), "dune")
+	result, err = r.ReceiveMail(t.Context(), spec, invoiceEmail(), "dune", arrived)
 	if r.check(err); result.Unresolved != nil {
 		t.Errorf("the email is still listed: %v", result.Unresolved)
 	}
