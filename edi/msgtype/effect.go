@@ -65,6 +65,22 @@ func TypeOfX12(code string) string {
 	return "x12:" + code
 }
 
+// TypeOfFatturaPA returns the UNTDID 1001 code for a TipoDocumento that is a bill or a credit note, and otherwise "".
+func TypeOfFatturaPA(code string) string {
+	switch code {
+	case "TD01", "TD06", "TD07", // invoice, fee note, simplified invoice
+		"TD24", "TD25", "TD26": // deferred invoices, sale of depreciable assets
+		return "380"
+	case "TD02", "TD03": // advance payments
+		return "386"
+	case "TD04", "TD08": // credit notes
+		return "381"
+	case "TD05", "TD09": // debit notes
+		return "383"
+	}
+	return ""
+}
+
 // invoiceTypes holds the invoice part of UNTDID 1001, and the types of other standards under a prefix. Document keys
 // contain the effect, so a new entry for a code that a release has stored needs KeyedAsUnknown.
 var invoiceTypes = map[string]Meaning{

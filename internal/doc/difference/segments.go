@@ -208,7 +208,7 @@ func typeCodeOf(m *compare.MessageResult) string {
 			if i := slices.IndexFunc(s.Values, func(v compare.Value) bool { return v.Element == 7 }); i >= 0 {
 				return msgtype.TypeOfX12(s.Values[i].Text)
 			}
-		case strings.HasSuffix(s.Tag, "DatiGeneraliDocumento/TipoDocumento") && (first == "TD04" || first == "TD08"):
+		case strings.HasSuffix(s.Tag, "DatiGeneraliDocumento/TipoDocumento") && msgtype.TypeOfFatturaPA(first) == "381":
 			return "381"
 		}
 	}

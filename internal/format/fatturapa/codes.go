@@ -7,15 +7,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 )
 
-// typeCodes converts the values of TipoDocumento that are bills or credit notes to UNTDID 1001.
-var typeCodes = map[string]string{
-	"TD01": "380", "TD06": "380", "TD07": "380", // invoice, fee note, simplified invoice
-	"TD24": "380", "TD25": "380", "TD26": "380", // deferred invoices, sale of depreciable assets
-	"TD02": "386", "TD03": "386", // advance payments
-	"TD04": "381", "TD08": "381",
-	"TD05": "383", "TD09": "383",
-}
-
 // offset is the ModalitaPagamento of an amount that the supplier retains from money that it has already collected.
 const offset = "MP22"
 

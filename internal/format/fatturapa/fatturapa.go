@@ -121,7 +121,7 @@ func (m *reader) documentType() {
 	e := m.One(m.document, "TipoDocumento")
 	raw := m.Take(e)
 	m.Invoice.RawType = raw
-	code, own := typeCodes[raw], "sdi:"+model.Shorten(raw)
+	code, own := msgtype.TypeOfFatturaPA(raw), "sdi:"+model.Shorten(raw)
 	switch {
 	case raw == "":
 		m.CheckType(e)
