@@ -13,7 +13,6 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 const (
@@ -34,7 +33,7 @@ type decoder struct {
 
 var errStop = errors.New("too many problems or entries")
 
-func decode(input []byte) (*documents.Stored, []Problem) {
+func decode(input []byte) (*submitted, []Problem) {
 	input = bytes.TrimPrefix(input, []byte("\ufeff"))
 	if !utf8.Valid(input) {
 		return nil, []Problem{{Code: draft.Invalid, Text: "the JSON is not valid UTF-8; convert it to UTF-8"}}
@@ -46,7 +45,7 @@ func decode(input []byte) (*documents.Stored, []Problem) {
 		}
 		return nil, []Problem{{Code: draft.Invalid, Text: fmt.Sprintf("invalid JSON: %v; send one JSON object", err)}}
 	}
-	d, stored := &decoder{Decoder: json.NewDecoder(bytes.NewReader(input))}, &documents.Stored{}
+	d, stored := &decoder{Decoder: json.NewDecoder(bytes.NewReader(input))}, &submitted{}
 	d.UseNumber()
 	if err := d.value(reflect.ValueOf(stored).Elem(), nil); err != nil && !errors.Is(err, errStop) {
 		d.problems = append(d.problems, Problem{Code: draft.Invalid, Text: "invalid JSON: " + err.Error()})
@@ -199,7 +198,7 @@ func (d *decoder) specialLeaf(v reflect.Value, at *path) error {
 
 // knownFields lists the fields of a struct that a user would write.
 func knownFields(t reflect.Type) string {
-	if t == reflect.TypeFor[documents.Stored]() {
+	if t == reflect.TypeFor[submitted]() {
 		t = reflect.TypeFor[model.Document]()
 	}
 	var names []string

@@ -10,12 +10,11 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/docwrite/ubl"
 	"github.com/edigw/edigw/internal/format/draft"
-	"github.com/edigw/edigw/internal/store/documents"
 )
 
 // checkServerFields rejects fields that the gateway derives if they contradict the document. Ignoring them would send
 // an original where the user meant a cancellation, or some of the lines of a longer document.
-func (j *job) checkServerFields(s *documents.Stored) {
+func (j *job) checkServerFields(s *submitted) {
 	d := j.doc
 	if s.Purpose != "" && s.Purpose != d.Revision().String() {
 		j.report(&d.Function, draft.Inconsistent, `the code means %q, but "function" is %q; remove "function", and `+

@@ -29,7 +29,7 @@ type RabbitMQ struct {
 
 // Open checks the secrets and returns the sink, which connects on first use.
 func (q *RabbitMQ) Open() (outbox.Sink, error) {
-	dialer := &rabbitmq.Dialer{Broker: q.Spec.RabbitMQBroker, Name: "edigw events", Secret: q.Secret, Egress: q.Guard}
+	dialer := &rabbitmq.Dialer{Broker: rabbitmq.Broker(q.Spec.RabbitMQBroker), Name: "edigw events", Secret: q.Secret, Egress: q.Guard}
 	if err := dialer.Check(); err != nil {
 		return outbox.Sink{}, err
 	}
@@ -85,7 +85,7 @@ func independentEvents(batch []*outbox.Record) int {
 // cluster, it returns an error and the key of the offending setting.
 func (g *Guard) RefuseRabbitMQ(b *outbox.RabbitMQBroker) (key string, err error) {
 	for i, address := range b.Brokers {
-		if err := cmp.Or(g.RefuseServer(address), rabbitmq.CheckPlaintext(b, address, g)); err != nil {
+		if err := cmp.Or(g.RefuseServer(address), rabbitmq.CheckPlaintext(rabbitmq.Broker(*b), address, g)); err != nil {
 			return "rabbitmq.brokers[" + strconv.Itoa(i+1) + "]", err
 		}
 	}

@@ -12,8 +12,6 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 const (
@@ -22,6 +20,18 @@ const (
 	heartbeat      = 10 * time.Second
 	frameSize      = 128 << 10
 )
+
+// Broker describes how to connect to a cluster. It has the fields of the setting outbox.RabbitMQBroker, which converts to it.
+type Broker struct {
+	Brokers     []string // host:port of each node, tried in order
+	VHost       string
+	TLS         bool
+	User        string // empty if the client certificate identifies the user
+	Secret      string // name of the secret that holds the password
+	CA          string // PEM
+	Certificate string // PEM
+	Key         string // name of the secret that holds the private key
+}
 
 // Egress is the egress policy.
 type Egress interface {
@@ -33,7 +43,7 @@ type Egress interface {
 var ErrPlaintext = errors.New("would receive the password unencrypted: set tls: true, or list the host in --allow-targets")
 
 // CheckPlaintext returns ErrPlaintext unless b uses TLS or the policy lists the host of address.
-func CheckPlaintext(b *outbox.RabbitMQBroker, address string, egress Egress) error {
+func CheckPlaintext(b Broker, address string, egress Egress) error {
 	host, _, err := net.SplitHostPort(address)
 	if err == nil && !b.TLS && !egress.Allows(host) {
 		return fmt.Errorf("%s %w", host, ErrPlaintext)
@@ -44,7 +54,7 @@ func CheckPlaintext(b *outbox.RabbitMQBroker, address string, egress Egress) err
 // Dialer opens connections to a cluster. It reads the secrets for every connection, so they can be replaced while the
 // gateway runs.
 type Dialer struct {
-	Broker outbox.RabbitMQBroker
+	Broker Broker
 	Name   string // connection name shown by the broker's management tools
 	Secret func(name string) (string, error)
 	Egress Egress
@@ -127,7 +137,7 @@ func (d *Dialer) config() (amqp.Config, error) {
 }
 
 func (d *Dialer) dial(ctx context.Context, address string) (*Conn, error) {
-	if err := CheckPlaintext(&d.Broker, address, d.Egress); err != nil {
+	if err := CheckPlaintext(d.Broker, address, d.Egress); err != nil {
 		return nil, err
 	}
 	config, err := d.config() // once per node, because the library erases the password after using it

@@ -25,7 +25,7 @@ type rabbit struct {
 
 func (q *RabbitMQSpec) open(env *Env) (Connector, error) {
 	dialer := &rabbitmq.Dialer{
-		Broker: q.RabbitMQBroker, Name: "edigw source " + env.Spec.Name, Secret: env.Secret, Egress: env.Guard,
+		Broker: rabbitmq.Broker(q.RabbitMQBroker), Name: "edigw source " + env.Spec.Name, Secret: env.Secret, Egress: env.Guard,
 	}
 	return &rabbit{env: env, spec: q, dialer: dialer, publisher: &rabbitmq.Publisher{Dialer: dialer}}, nil
 }
