@@ -2,9 +2,6 @@ package api
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,15 +11,6 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/model"
 )
-
-// DismissalAction is the audit action that removes an item from the queue. Its subject is the item's ID.
-const DismissalAction = "queue.dismissed"
-
-// ItemID returns an ID that is the same in every process, for the values that identify a queue item or a problem.
-func ItemID(identity ...any) string {
-	sum := sha256.Sum256(fmt.Appendln(nil, identity...))
-	return hex.EncodeToString(sum[:10])
-}
 
 // The actions that cover all items of a problem.
 const (

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/store/approval"
 )
 
@@ -207,15 +208,15 @@ func (l *commandList) addForFailure(item api.QueueItem, record string, query url
 	case api.CauseJobFailed:
 		l.add("doctor")
 		l.add("queue retry %s", item.ID)
-	case api.CauseLostMessages, api.CauseNewEventIDs, api.CauseNewDocumentIDs:
+	case recovery.CauseLostMessages, recovery.CauseNewEventIDs, recovery.CauseNewDocumentIDs:
 		l.add("database recovery show")
 		if partner != "" {
 			l.add("database recovery close %s", partner)
 		}
-	case api.CauseUncertainOriginals:
+	case recovery.CauseUncertainOriginals:
 		l.add("subscriptions parked %s", record)
 		l.add("database recovery originals deliver")
-	case api.CauseUncertainVersion:
+	case recovery.CauseUncertainVersion:
 		l.add("documents show %s", record)
 	case "long_transaction":
 		l.add("doctor")

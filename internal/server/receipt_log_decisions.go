@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 
 	"github.com/google/uuid"
@@ -96,3 +97,34 @@ func (s *Server) change(ctx context.Context, by accounts.Identity, e accounts.En
 	}
 	return s.Admin.change(ctx, by, e, detail, do)
 }
+
+// recordDecisions delays the response to a decision until the receipt log has it.
+func (s *Server) recordDecisions(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet || r.Method == http.MethodHead {
+			next.ServeHTTP(w, r)
+			return
+		}
+		record := s.keeper.BeginRequest(r.Context())
+		next.ServeHTTP(delayedWriter{w, record}, r)
+		record()
+	})
+}
+
+type delayedWriter struct {
+	http.ResponseWriter
+	before func()
+}
+
+func (w delayedWriter) WriteHeader(status int) {
+	w.before()
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w delayedWriter) Write(b []byte) (int, error) {
+	w.before()
+	return w.ResponseWriter.Write(b)
+}
+
+// Unwrap supports http.ResponseController.
+func (w delayedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

@@ -3,7 +3,6 @@
 package server
 
 import (
-	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -12,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/store/accounts"
 )
 
@@ -33,7 +32,7 @@ func (s *site) setPassword(person string) {
 func (s *site) expectNoResume(subject string) {
 	s.t.Helper()
 	err := s.servers[0].keeper.BeforeResume(s.t.Context())
-	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Detail, subject) {
+	if p := apiserver.AsProblem(err); p.Status != http.StatusConflict || !strings.Contains(p.Detail, subject) {
 		s.t.Fatalf("resuming gives %v, want a conflict about %s", err, subject)
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/api/queue"
@@ -104,14 +103,14 @@ func TestNewDataDirectoryIsQueuedUntilItIsDismissed(t *testing.T) {
 		s.loseDataDir(0)
 		s.start(s.url)
 		items := s.restoreItems(time.Hour)
-		if len(items) != 1 || items[0].Cause != api.CauseLostMessages || !items[0].Dismissible || items[0].Request != "" {
+		if len(items) != 1 || items[0].Cause != recovery.CauseLostMessages || !items[0].Dismissible || items[0].Request != "" {
 			t.Fatalf("the queue has %+v", items)
 		}
 		s.expectUncovered("edigw queue dismiss " + items[0].ID)
 
 		pool := pgtest.Pool(t, s.url)
 		audit := accounts.Store{Pool: pool}
-		s.check(audit.Audit(t.Context(), pool, accounts.Entry{Who: "anna", Role: accounts.Admin, Action: api.DismissalAction, Subject: items[0].ID}))
+		s.check(audit.Audit(t.Context(), pool, accounts.Entry{Who: "anna", Role: accounts.Admin, Action: accounts.DismissalAction, Subject: items[0].ID}))
 		s.expectUncovered("")
 		if items := s.restoreItems(time.Hour); len(items) > 0 {
 			t.Errorf("after the dismissal, the queue has %+v", items)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/restore/recovery"
 )
 
 func (s *site) uncertainVersions() []api.QueueItem {
@@ -19,7 +20,7 @@ func (s *site) uncertainVersions() []api.QueueItem {
 	s.check(err)
 	var queue api.Queue
 	s.check(json.Unmarshal(s.call("GET", "/queue?kind=failure", "", ""), &queue))
-	return slices.DeleteFunc(queue.Items, func(i api.QueueItem) bool { return i.Cause != api.CauseUncertainVersion })
+	return slices.DeleteFunc(queue.Items, func(i api.QueueItem) bool { return i.Cause != recovery.CauseUncertainVersion })
 }
 
 func TestRestoreQueuesADocumentWhoseHistoryReturnsInAnotherOrder(t *testing.T) {

@@ -207,7 +207,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	api.ReceiveMail = sources.Host.ReceiveMail
 	ingress = faults.Inject(c.LookupEnv, s.gateway, ingress)
 	s.startMaintenance()
-	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), s.keeper.Handler(web.Handler(routes))); err != nil {
+	if err := s.listen(c.ListenConfig, s.closeWhenDraining(ingress), s.recordDecisions(web.Handler(routes))); err != nil {
 		return err
 	}
 	restores := s.database.mark.Load().Restores()

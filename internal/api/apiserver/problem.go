@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection/archive"
+	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -29,12 +30,15 @@ func AsProblem(err error) *api.Problem {
 	var notSent *outbound.Refusal
 	var row *gateway.NotTheNextRow
 	var refuses *purge.Refusal
+	var recovering *recovery.Refusal
 	var faults partners.Faults
 	var tooLarge *http.MaxBytesError
 	var network net.Error
 	switch {
 	case errors.As(err, &told):
 		return told
+	case errors.As(err, &recovering):
+		return &api.Problem{Status: http.StatusConflict, Type: "not-decided", Detail: recovering.Reason}
 	case errors.As(err, &no):
 		return RefusalProblem(no)
 	case errors.As(err, &notSent):

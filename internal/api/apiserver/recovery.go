@@ -7,6 +7,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/outbox"
 )
@@ -86,7 +87,7 @@ func (c *call) closeRecovery() error {
 
 // closeImportRecovery only writes the audit entry, which the recovery follows.
 func (c *call) closeImportRecovery() error {
-	entry := accounts.Entry{Who: c.who.Person, Role: c.who.Role, Action: api.ImportsClosed, Subject: "imports"}
+	entry := accounts.Entry{Who: c.who.Person, Role: c.who.Role, Action: recovery.ImportsClosed, Subject: "imports"}
 	if err := c.api.Record(c.ctx(), entry); err != nil {
 		return err
 	}
@@ -116,7 +117,7 @@ func (c *call) decideOriginals() error {
 	entry := accounts.Entry{Action: "recovery.originals_skipped", Subject: "originals"}
 	deliver := asked.Decision == "deliver"
 	if deliver {
-		entry.Action = api.OriginalsDelivered
+		entry.Action = recovery.OriginalsDelivered
 	}
 	var decided api.OriginalsDecided
 	err := c.api.Change(c.ctx(), c.who, entry, &decided, outbox.DecideUncertain(deliver, func(files int) error {

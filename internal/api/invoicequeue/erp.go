@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/payables/erp"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // destinations adds at most one item for each destination, however many invoices wait for it.
@@ -29,30 +30,30 @@ func destinations(ctx context.Context, s *queue.Search) error {
 		expired, since := d.Books.Expired(s.ERP.Now())
 		switch state, load := states[d.Name], d.RegisterLoad(); {
 		case state != nil && state.Paused:
-			w.ID = api.ItemID("erp paused", d.Name)
+			w.ID = stableid.ItemID("erp paused", d.Name)
 			w.Cause = "paused"
 			w.Since = state.Since
 			w.Summary = locale.Say("queue.erp.paused", d.Name, locale.Word("queue.erp.cause", string(state.Cause)))
 			w.Detail = state.Failure
 		case d.Books.Failure != "" && state == nil:
-			w.ID = api.ItemID("books failed", d.Name)
+			w.ID = stableid.ItemID("books failed", d.Name)
 			w.Cause = "books-failed"
 			w.Since = d.Books.FailedAt
 			w.Summary = locale.Say("books.queue_failed", d.Name)
 			w.Detail = d.Books.Failure
 		case expired != "":
-			w.ID = api.ItemID("books expired", d.Name)
+			w.ID = stableid.ItemID("books expired", d.Name)
 			w.Cause = "books-expired"
 			w.Since = cmp.Or(since, d.CreatedAt)
 			w.Summary = locale.Say("books.queue_expired", string(expired), d.Name)
 		case load.Failure != "" && state == nil:
-			w.ID = api.ItemID("register failed", d.Name)
+			w.ID = stableid.ItemID("register failed", d.Name)
 			w.Cause = "register-failed"
 			w.Since = load.At
 			w.Summary = locale.Say("queue.erp.register_failed", d.Name)
 			w.Detail = load.Failure
 		case len(load.Skipped) > 0:
-			w.ID = api.ItemID("vendors skipped", d.Name, load.Skipped)
+			w.ID = stableid.ItemID("vendors skipped", d.Name, load.Skipped)
 			w.Cause = "vendors-skipped"
 			w.Risk = "medium"
 			w.Unfinished = false
@@ -95,7 +96,7 @@ func handoversIn(ctx context.Context, s *queue.Search, store *erp.Store, paused 
 		if h.Problem == erp.Failing && paused(h.Destination) { // the destination has one item
 			continue
 		}
-		item := api.QueueItem{ID: api.ItemID("erp", h.Document), Kind: api.QueueERP, Cause: string(h.Problem), Risk: "high", Partner: h.Partner,
+		item := api.QueueItem{ID: stableid.ItemID("erp", h.Document), Kind: api.QueueERP, Cause: string(h.Problem), Risk: "high", Partner: h.Partner,
 			Since: h.Since, Summary: h.Detail, Page: api.Path("documents", h.Document), Subject: status.HandoverOf(h).Subject}
 		switch p := h.Problem; {
 		case h.Ref.Advice:
@@ -123,7 +124,7 @@ func destinationItems(ctx context.Context, s *queue.Search, running []*erp.Desti
 		}
 		if u.Overdue > 0 {
 			s.Add(queue.Item{Unfinished: true, QueueItem: api.QueueItem{
-				ID: api.ItemID("advices-unconfirmed", d.Name), Kind: api.QueueERP, Cause: "advices-unconfirmed", Risk: "medium", Since: u.Since,
+				ID: stableid.ItemID("advices-unconfirmed", d.Name), Kind: api.QueueERP, Cause: "advices-unconfirmed", Risk: "medium", Since: u.Since,
 				Summary: fmt.Sprintf("The ERP has not confirmed %d of its despatch advices in time. Check its import.", u.Overdue),
 				Subject: api.Subject{Supplier: d.Name},
 				Page:    "/erp?advices=true&unconfirmed=true&destination=" + d.Name,
@@ -136,7 +137,7 @@ func destinationItems(ctx context.Context, s *queue.Search, running []*erp.Desti
 			continue
 		}
 		s.Add(queue.Item{Unfinished: true, QueueItem: api.QueueItem{
-			ID: api.ItemID("erp-unconfirmed", d.Name), Kind: api.QueueERP, Cause: api.CauseUnconfirmed, Risk: "high", Since: u.Since,
+			ID: stableid.ItemID("erp-unconfirmed", d.Name), Kind: api.QueueERP, Cause: api.CauseUnconfirmed, Risk: "high", Since: u.Since,
 			Summary: fmt.Sprintf("The ERP has not confirmed %d of its invoices in time. Check its import.", u.Overdue),
 			Subject: api.Subject{Supplier: d.Name},
 			Page:    "/erp?unconfirmed=true&destination=" + d.Name,
@@ -157,7 +158,7 @@ func earlierInvoices(ctx context.Context, s *queue.Search, destination string) e
 		summary += " " + locale.Say("erp.earlier_more")
 	}
 	s.Add(queue.Item{QueueItem: api.QueueItem{
-		ID: api.ItemID(api.CauseEarlier, destination, earlier.Newest), Kind: api.QueueERP, Cause: api.CauseEarlier,
+		ID: stableid.ItemID(api.CauseEarlier, destination, earlier.Newest), Kind: api.QueueERP, Cause: api.CauseEarlier,
 		Risk: "high", Since: earlier.Since, Summary: summary,
 		Subject: api.Subject{Supplier: destination}, Page: "/erp",
 	}})

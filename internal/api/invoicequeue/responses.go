@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/payables/respond"
 	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // responses adds the rejections of which a supplier has not been notified, and those that no longer hold. Once a
@@ -40,7 +41,7 @@ func responses(ctx context.Context, s *queue.Search) error {
 		}
 	}
 	for _, r := range list {
-		item := api.QueueItem{ID: api.ItemID("response", r.Document, r.Code, r.Since.UnixMicro()), Kind: api.QueueWarning, Cause: "response",
+		item := api.QueueItem{ID: stableid.ItemID("response", r.Document, r.Code, r.Since.UnixMicro()), Kind: api.QueueWarning, Cause: "response",
 			Risk: "medium", Partner: r.Partner, Subject: subjects[r.Document], Summary: locale.Say("queue.response.unsent", r.Detail),
 			Since: r.Since, Page: api.Path("documents", r.Document)}
 		switch {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 )
@@ -74,7 +73,7 @@ func (q *Queue) Dismiss(ctx context.Context, who accounts.Identity, items []Item
 		if item.occurrences != nil {
 			detail.Until = item.Last.UTC()
 		}
-		return accounts.Entry{Who: who.Person, Role: who.Role, Action: api.DismissalAction, Subject: item.ID, Partner: item.Partner}, detail
+		return accounts.Entry{Who: who.Person, Role: who.Role, Action: accounts.DismissalAction, Subject: item.ID, Partner: item.Partner}, detail
 	}
 	first, detail := entry(items[0]) // Change writes this one
 	return q.services.Change(ctx, who, first, detail, func(ctx context.Context, tx pgx.Tx) (err error) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // maxFailures limits the failures of each kind that Failures returns.
@@ -63,7 +64,7 @@ func (q *Queue) Failures(ctx context.Context, who accounts.Identity, kind string
 
 // itemOfFailure returns the item for the failure of a connection.
 func itemOfFailure(f api.Failure, identity ...any) Item {
-	id := api.ItemID(append([]any{f.Kind, f.Partner, f.Name, f.MessageID, f.Diagnosis.Cause, f.Diagnosis.From}, identity...)...)
+	id := stableid.ItemID(append([]any{f.Kind, f.Partner, f.Name, f.MessageID, f.Diagnosis.Cause, f.Diagnosis.From}, identity...)...)
 	return Item{Failures: []api.Failure{f}, QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: f.Kind, Risk: "medium",
 		Partner: f.Partner, Since: f.At, Summary: f.Diagnosis.Summary, Page: f.Page}}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -103,9 +104,9 @@ func findUnsentAcknowledgements(ctx context.Context, s *Search) error {
 // itemOfUnsent returns the item for a condition of the partner, whichever message is the latest.
 func itemOfUnsent(f api.Failure) Item {
 	item := itemOfFailure(f)
-	item.ID = api.ItemID(f.Kind, f.Partner)
+	item.ID = stableid.ItemID(f.Kind, f.Partner)
 	if cause := f.Diagnosis.Cause; cause == edi.CodeNoAcknowledgement || cause == status.CauseMDNNotSent {
-		item.ID = api.ItemID(f.Kind, f.Partner, cause)
+		item.ID = stableid.ItemID(f.Kind, f.Partner, cause)
 	}
 	item.Last = f.At
 	item.Page = ""
@@ -224,7 +225,7 @@ func findFailingAcknowledgements(ctx context.Context, s *Search) error {
 		item.words = item.Summary
 		item.list = api.WithQuery("/acknowledgements", "partner", a.Partner, "state", "undelivered")
 		if cause == status.CauseUnconfirmed { // they are not repeated, so they are one item of the partner
-			item.ID = api.ItemID(f.Kind, f.Partner, cause)
+			item.ID = stableid.ItemID(f.Kind, f.Partner, cause)
 			item.Page = ""
 		}
 		s.Add(item)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // findStoppedBackups reports that the scheduled backups of the embedded database have stopped. An installation that never
@@ -16,7 +17,7 @@ func findStoppedBackups(ctx context.Context, s *Search) error {
 		return nil
 	}
 	state, unreadable := s.Backups()
-	item := Item{QueueItem: api.QueueItem{ID: api.ItemID("backups stopped"), Kind: api.QueueFailure, Cause: s.kind.Name, Risk: "high",
+	item := Item{QueueItem: api.QueueItem{ID: stableid.ItemID("backups stopped"), Kind: api.QueueFailure, Cause: s.kind.Name, Risk: "high",
 		Page: "/", Subject: api.Subject{Supplier: locale.Say("queue.backup.subject")}}}
 	switch {
 	case unreadable != nil: // it must not hide the other rows; the next backup replaces the record

@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/store/undelivered"
 )
 
@@ -144,7 +145,7 @@ func (s *Search) stopsOf(ctx context.Context, sub *outbox.Subscription, streams 
 // subscriptionItem returns an item about a subscription, or about one partner's stream in it.
 func subscriptionItem(name, partner, state string) Item {
 	page := api.Path("outbox", "subscriptions", name)
-	return Item{Reason: name, words: name, list: page, QueueItem: api.QueueItem{ID: api.ItemID("subscription", partner, name, state),
+	return Item{Reason: name, words: name, list: page, QueueItem: api.QueueItem{ID: stableid.ItemID("subscription", partner, name, state),
 		Kind: api.QueueFailure, Cause: "subscription", Risk: "high", Partner: partner, Subject: api.Subject{Supplier: name}, Page: page}}
 }
 
@@ -169,7 +170,7 @@ func findParkedEvents(ctx context.Context, s *Search) error {
 	for i, t := range streams {
 		page := api.Path("outbox", "subscriptions", t.Subscription)
 		item := Item{Reason: t.Subscription, Parked: t.Subscription, Count: t.Count, words: t.Subscription, list: page, QueueItem: api.QueueItem{
-			ID: api.ItemID("parked", t.Partner, t.Subscription), Kind: api.QueueFailure, Cause: "parked_events", Risk: "high",
+			ID: stableid.ItemID("parked", t.Partner, t.Subscription), Kind: api.QueueFailure, Cause: "parked_events", Risk: "high",
 			Partner: t.Partner, Since: orZero(t.Since), Summary: locale.Count("queue.parked", t.Count, t.Subscription), Page: page}}
 		if i < maxNamedStreams {
 			if err := s.nameParkedDocument(ctx, &item, t); err != nil {

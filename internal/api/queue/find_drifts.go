@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
@@ -60,4 +61,4 @@ func (s *Search) soleNumber(ctx context.Context, a *dedup.Alert) (string, error)
 }
 
 // CauseProblem returns the ID of the row for a partner's drifts with one cause.
-func CauseProblem(partner, cause string) string { return api.ItemID(Drifts, partner, cause) }
+func CauseProblem(partner, cause string) string { return stableid.ItemID(Drifts, partner, cause) }

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // ReportFolders replaces the stray folders of one watched directory, and remembers the digests of the files that have left
@@ -75,7 +76,7 @@ func findStrayFolders(ctx context.Context, s *Search) error {
 		return fmt.Errorf("list the stray folders: %w", err)
 	}
 	for _, f := range folders {
-		id := api.ItemID("stray_folder", f.Watched, f.Name)
+		id := stableid.ItemID("stray_folder", f.Watched, f.Name)
 		item := Item{Count: f.Files + f.Missing, Last: f.Grown, words: f.Watched + "/" + f.Name,
 			QueueItem: api.QueueItem{ID: id, Kind: api.QueueFailure, Cause: "stray_folder", Risk: "high", Since: f.Since}}
 		item.Reason = item.words

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 func findDeadLetters(ctx context.Context, s *Search) (err error) {
@@ -16,7 +17,7 @@ func findDeadLetters(ctx context.Context, s *Search) (err error) {
 		return s.Inbox.Dead(ctx, dedup.LetterFilter{After: last.Ref, Limit: PageSize})
 	}) {
 		item := Item{list: api.WithQuery("/deadletters", "partner", k.Partner), QueueItem: api.QueueItem{
-			ID: api.ItemID("dead_letter", k.Partner, k.ID), Kind: api.QueueFailure, Cause: "dead_letter", Risk: "high",
+			ID: stableid.ItemID("dead_letter", k.Partner, k.ID), Kind: api.QueueFailure, Cause: "dead_letter", Risk: "high",
 			Partner: k.Partner, Since: k.LastAt, Page: api.WithQuery("/deadletters", "partner", k.Partner, "message_id", k.ID)}}
 		dead := 0
 		for _, v := range k.Variants {
@@ -49,7 +50,7 @@ func findUncheckedAdoptions(ctx context.Context, s *Search) (err error) {
 	if err != nil || oldest == nil {
 		return err
 	}
-	s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID(uncheckedDuplicates), Kind: api.QueueFailure, Cause: "unchecked_duplicates",
+	s.Add(Item{QueueItem: api.QueueItem{ID: stableid.ItemID(uncheckedDuplicates), Kind: api.QueueFailure, Cause: "unchecked_duplicates",
 		Risk: "high", Partner: sole(affected), Since: oldest.LastAt, Summary: locale.Count("queue.unchecked_duplicates", count),
 		Remedy: locale.Say("queue.unchecked_duplicates.remedy"),
 		Page:   api.WithQuery(api.Path("messages", oldest.Partner, oldest.ID), "sha256", fmt.Sprintf("%x", oldest.Variants[0].SHA256))}})

@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/projection/baselines"
 	"github.com/edigw/edigw/internal/store/approval"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // certificateNotice is how long before its expiry a certificate enters the queue.
@@ -55,7 +56,7 @@ func findCertificates(ctx context.Context, s *Search) error {
 		if risk != "low" && !expired {
 			identity = append(identity, risk)
 		}
-		item := Item{QueueItem: api.QueueItem{ID: api.ItemID(identity...), Kind: api.QueueWarning,
+		item := Item{QueueItem: api.QueueItem{ID: stableid.ItemID(identity...), Kind: api.QueueWarning,
 			Cause: "certificate", Risk: risk, Summary: locale.Say("queue.certificate.expires", e.Label, day)}}
 		item.Reason = fmt.Sprint(e.Whose, e.Ours, e.Label, day) // a higher risk or the expiry is the same problem, but ends a dismissal
 		if expired {
@@ -79,7 +80,7 @@ func findSilentPartners(ctx context.Context, s *Search) error {
 	var expected *time.Time
 	if err := pgrows.Each(ctx, s.Habits.Pool, []any{&partner, &expected}, func() {
 		since := orZero(expected)
-		s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID("silent", partner, since.Unix()), Kind: api.QueueWarning, Cause: "silent_partner",
+		s.Add(Item{QueueItem: api.QueueItem{ID: stableid.ItemID("silent", partner, since.Unix()), Kind: api.QueueWarning, Cause: "silent_partner",
 			Risk: "low", Partner: partner, Since: since, Summary: locale.Say("queue.silent"), Page: api.Path("partners", partner)}})
 	}, `select partner_id, expected_by from habit where silent_since is not null`); err != nil {
 		return fmt.Errorf("list the silent partners: %w", err)

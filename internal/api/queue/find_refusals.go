@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // refused is the verdict of a request that failed verification.
@@ -60,7 +61,7 @@ func findRefusals(ctx context.Context, s *Search) error {
 		}
 		for _, d := range open {
 			counted[transportID{d.Partner, d.TransportID}] = d.TransportID != "" && (d.Transport == "as2" || d.Transport == "as4")
-			id := api.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay())
+			id := stableid.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay())
 			byItem[id] = append(byItem[id], d)
 			stopping[d] = len(verified) == 0 || verified[0].Received.Before(d.Received)
 		}

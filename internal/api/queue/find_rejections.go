@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
@@ -84,14 +85,14 @@ type rejection struct {
 }
 
 func rejectionID(d *journal.Delivery) string {
-	return api.ItemID("rejection", d.Partner, d.MessageID, d.SHA256)
+	return stableid.ItemID("rejection", d.Partner, d.MessageID, d.SHA256)
 }
 
 // RejectionDismissed reports whether an operator has given up a rejected payload. The message ID is empty for an interchange
 // whose sender was not allowed.
 func (q *Queue) RejectionDismissed(ctx context.Context, partner, messageID string, digest []byte) (bool, error) {
 	id := rejectionID(&journal.Delivery{Partner: partner, MessageID: messageID, SHA256: digest})
-	entries, err := q.services.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: id, Limit: 1})
+	entries, err := q.services.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: accounts.DismissalAction, Subject: id, Limit: 1})
 	return len(entries) > 0, err
 }
 

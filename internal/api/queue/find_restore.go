@@ -8,6 +8,9 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
+	"github.com/edigw/edigw/internal/restore/recovery"
+	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // findLostMessages finds the partners that must resend after a restore. Each gets a request of its own, and so has a row.
@@ -18,7 +21,7 @@ func findLostMessages(ctx context.Context, s *Search) error {
 	losses, err := s.Restores.Losses(ctx)
 	for _, l := range losses {
 		item := api.QueueItem{ID: l.ItemID(), Kind: api.QueueFailure,
-			Cause: api.CauseLostMessages, Risk: "high", Partner: l.Partner, Since: l.RestoredAt,
+			Cause: recovery.CauseLostMessages, Risk: "high", Partner: l.Partner, Since: l.RestoredAt,
 			Summary: locale.Say("restore.lost"), Remedy: locale.Say("restore.lost.remedy", l.Partner), Page: api.Path("partners", l.Partner)}
 		if l.Partner == "" {
 			item.Supplier = locale.Say("restore.all_partners")
@@ -42,7 +45,7 @@ func findLostMessages(ctx context.Context, s *Search) error {
 // items that are shown.
 func (q *Queue) AddResendRequests(ctx context.Context, items []Item) (err error) {
 	for i, item := range items {
-		if item.Cause != api.CauseLostMessages || item.Partner == "" {
+		if item.Cause != recovery.CauseLostMessages || item.Partner == "" {
 			continue
 		}
 		if items[i].Request, err = q.services.Restores.RequestFor(ctx, item.Partner); err != nil {
@@ -60,10 +63,10 @@ func findChangedIDs(ctx context.Context, s *Search) error {
 	changes, err := s.Restores.ChangedIDs(ctx)
 	for _, c := range changes {
 		text := "restore.new_event_ids"
-		if c.Cause == api.CauseNewDocumentIDs {
+		if c.Cause == recovery.CauseNewDocumentIDs {
 			text = "restore.new_document_ids"
 		}
-		s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID(c.Cause, c.RestoredAt.UnixMicro()), Kind: api.QueueFailure, Cause: c.Cause,
+		s.Add(Item{QueueItem: api.QueueItem{ID: stableid.ItemID(c.Cause, c.RestoredAt.UnixMicro()), Kind: api.QueueFailure, Cause: c.Cause,
 			Risk: "high", Since: c.RestoredAt, Subject: api.Subject{Supplier: locale.Say("restore.all_partners")},
 			Summary: locale.Say(text), Remedy: locale.Say(text + ".remedy"), Page: "/partners"}})
 	}
@@ -86,7 +89,7 @@ func findUncertainOriginals(ctx context.Context, s *Search) error {
 	}
 	translators := strings.Join(names, ", ")
 	s.Add(Item{QueueItem: api.QueueItem{
-		ID: api.ItemID(api.CauseUncertainOriginals), Kind: api.QueueFailure, Cause: api.CauseUncertainOriginals, Risk: "high",
+		ID: stableid.ItemID(recovery.CauseUncertainOriginals), Kind: api.QueueFailure, Cause: recovery.CauseUncertainOriginals, Risk: "high",
 		Since: streams[0].Since, Subject: api.Subject{Supplier: translators},
 		Summary: locale.Count("restore.uncertain", files, translators), Page: api.Path("outbox", "subscriptions", names[0]),
 	}})
@@ -97,13 +100,13 @@ func findUncertainVersions(ctx context.Context, s *Search) error {
 	if s.Restores == nil {
 		return nil
 	}
-	versions, err := s.Restores.UncertainVersions(ctx, api.DismissalAction)
+	versions, err := s.Restores.UncertainVersions(ctx, accounts.DismissalAction)
 	for _, v := range versions {
 		summary, remedy := locale.Say("restore.version", v.Number), locale.Say("restore.version.remedy")
 		if v.Number == "" {
 			summary, remedy = locale.Say("restore.unnumbered"), locale.Say("restore.unnumbered.remedy")
 		}
-		s.Add(Item{QueueItem: api.QueueItem{ID: v.Item, Kind: api.QueueFailure, Cause: api.CauseUncertainVersion, Risk: "high",
+		s.Add(Item{QueueItem: api.QueueItem{ID: v.Item, Kind: api.QueueFailure, Cause: recovery.CauseUncertainVersion, Risk: "high",
 			Partner: v.Partner, Since: v.ReceivedAt, Summary: summary, Remedy: remedy, Page: api.Path("documents", v.Document)}})
 	}
 	return err

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // findReversals finds the documents that have ended, although a translator has no file that says so.
@@ -21,7 +22,7 @@ func findReversals(ctx context.Context, s *Search) error {
 	for _, t := range streams {
 		page := api.Path("outbox", "subscriptions", t.Subscription)
 		s.Add(Item{Reason: t.Subscription, Count: t.Count, words: t.Subscription, list: page, QueueItem: api.QueueItem{
-			ID: api.ItemID(reversals, t.Partner, t.Subscription), Kind: api.QueueFailure, Cause: reversals,
+			ID: stableid.ItemID(reversals, t.Partner, t.Subscription), Kind: api.QueueFailure, Cause: reversals,
 			Risk: "high", Partner: t.Partner, Since: orZero(t.Since), Page: page,
 			Summary: locale.Count("queue.reversal", t.Count, t.Subscription), Remedy: locale.Say("queue.reversal.remedy")}})
 	}

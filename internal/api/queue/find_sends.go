@@ -7,6 +7,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 func findSends(ctx context.Context, s *Search) (err error) {
@@ -56,7 +57,7 @@ func findPausedQueues(ctx context.Context, s *Search) error {
 	queues, err := s.Submissions.Store.Queues(ctx, true)
 	for _, q := range queues {
 		if q.Paused {
-			s.Add(Item{QueueItem: api.QueueItem{ID: api.ItemID("paused", q.Partner), Kind: api.QueueSend, Cause: "paused", Risk: "high",
+			s.Add(Item{QueueItem: api.QueueItem{ID: stableid.ItemID("paused", q.Partner), Kind: api.QueueSend, Cause: "paused", Risk: "high",
 				Partner: q.Partner, Since: orZero(q.FailingSince), Summary: locale.Count("queue.send.paused", q.Waiting),
 				Page: api.WithQuery("/sent", "partner", q.Partner)}})
 		}

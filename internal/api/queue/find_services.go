@@ -8,6 +8,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 func findArchiveProblems(ctx context.Context, s *Search) error {
@@ -18,12 +19,12 @@ func findArchiveProblems(ctx context.Context, s *Search) error {
 	item := api.QueueItem{Kind: api.QueueFailure, Cause: "archive", Risk: "high", Page: "/retention",
 		Subject: api.Subject{Supplier: locale.Say("overview.check.archive")}}
 	if state.Damaged > 0 {
-		item.ID = api.ItemID("archive damaged")
+		item.ID = stableid.ItemID("archive damaged")
 		item.Summary = locale.Count("queue.archive.damaged", int(state.Damaged))
 		s.Add(Item{QueueItem: item})
 	}
 	if state.Failure != "" {
-		item.ID = api.ItemID("archive failing")
+		item.ID = stableid.ItemID("archive failing")
 		item.Summary = locale.Say("queue.archive.failing")
 		item.Since = orZero(state.FailingSince)
 		s.Add(Item{QueueItem: item, Detail: strings.Join(strings.Fields(state.Failure), " ")})
@@ -62,7 +63,9 @@ func findSetAside(ctx context.Context, s *Search) error {
 }
 
 // SetAsideItemID returns the ID of the queue item about d.
-func SetAsideItemID(d projection.SetAside) string { return api.ItemID(api.CauseJobFailed, d.Job, d.ID) }
+func SetAsideItemID(d projection.SetAside) string {
+	return stableid.ItemID(api.CauseJobFailed, d.Job, d.ID)
+}
 
 func pageOfSetAside(d projection.Document) string {
 	switch d.Subject {

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/store/approval"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/transport/source"
 )
 
@@ -80,7 +81,7 @@ func findStalledSources(ctx context.Context, s *Search) error {
 		case gap.ID != "":
 			item = gap
 		case !reported.IsZero():
-			item.QueueItem = api.QueueItem{ID: api.ItemID("source", src.Name, "catching up"), Kind: api.QueueFailure, Cause: "source",
+			item.QueueItem = api.QueueItem{ID: stableid.ItemID("source", src.Name, "catching up"), Kind: api.QueueFailure, Cause: "source",
 				Since: reported, Summary: locale.Say("queue.source_catching_up"), Page: api.Path("connections", "sources", src.Name)}
 			item.Unfinished = true
 		default:

@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // findPausedDelivery reports the pause of all outbound delivery. A person's pause is a problem only while something waits. One
@@ -20,7 +21,7 @@ func findPausedDelivery(ctx context.Context, s *Search) error {
 	if err != nil {
 		return err
 	}
-	item := Item{Reason: s.kind.Name, Detail: hold.Reason, list: "/outbox", QueueItem: api.QueueItem{ID: api.ItemID("delivery paused"),
+	item := Item{Reason: s.kind.Name, Detail: hold.Reason, list: "/outbox", QueueItem: api.QueueItem{ID: stableid.ItemID("delivery paused"),
 		Kind: api.QueueFailure, Cause: s.kind.Name, Risk: "high", Since: orZero(hold.Since), Page: "/outbox",
 		Subject: api.Subject{Supplier: locale.Say("restore.all_partners")}}}
 	if !hold.Held {
@@ -79,7 +80,7 @@ func findFeedStall(ctx context.Context, s *Search) error {
 	if err != nil {
 		return err
 	}
-	item := Item{Reason: FeedStall, Detail: holder, QueueItem: api.QueueItem{ID: api.ItemID("feed stalled"), Kind: api.QueueFailure,
+	item := Item{Reason: FeedStall, Detail: holder, QueueItem: api.QueueItem{ID: stableid.ItemID("feed stalled"), Kind: api.QueueFailure,
 		Cause: CauseLongTransaction, Risk: "high", Since: since, Page: "/", Summary: locale.Say("queue.long_transaction"),
 		Subject: api.Subject{Supplier: locale.Say("overview.check.event feed")}}}
 	if holder == "" {
@@ -100,7 +101,7 @@ func findFullDisks(ctx context.Context, s *Search) error {
 	var writeError, lowSpace string
 	var since, seen time.Time
 	err := pgrows.Each(ctx, s.Subscriptions.Pool, []any{&node, &writeError, &lowSpace, &since, &seen}, func() {
-		item := Item{Reason: s.kind.Name, Last: seen, QueueItem: api.QueueItem{ID: api.ItemID("disk", node), Kind: api.QueueFailure,
+		item := Item{Reason: s.kind.Name, Last: seen, QueueItem: api.QueueItem{ID: stableid.ItemID("disk", node), Kind: api.QueueFailure,
 			Cause: s.kind.Name, Risk: "high", Since: since, Page: "/", Summary: locale.Say("queue.disk.unwritable", writeError)}}
 		if lowSpace != "" {
 			item.Stops = true

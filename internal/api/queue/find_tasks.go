@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // findStuckTasks finds the outbound tasks that have been given up, or whose result is unknown. A task that an operator has
@@ -70,6 +71,6 @@ func (s *Search) tasks(ctx context.Context, err *error, filter outbox.EffectFilt
 func itemOfTask(t *outbox.Effect, state string) Item {
 	summary := locale.Say("queue.task."+state, t.Target)
 	return Item{Reason: t.Target + " " + state, words: summary, list: "/outbox", QueueItem: api.QueueItem{
-		ID: api.ItemID("task", t.Partner, t.Event, t.Target), Kind: api.QueueFailure, Cause: "stuck_task", Risk: "high",
+		ID: stableid.ItemID("task", t.Partner, t.Event, t.Target), Kind: api.QueueFailure, Cause: "stuck_task", Risk: "high",
 		Partner: t.Partner, Since: t.Created, Summary: summary, Page: api.WithQuery("/outbox", "partner", t.Partner)}}
 }

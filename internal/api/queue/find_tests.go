@@ -16,6 +16,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/store/stagekey"
 )
 
@@ -41,7 +42,7 @@ func findTests(ctx context.Context, s *Search) error {
 			continue
 		}
 		item := Item{Count: len(open[i]), tests: open[i], records: append(repeats[i], k.Record), title: "queue." + s.kind.Name,
-			QueueItem: api.QueueItem{ID: api.ItemID(s.kind.Name, k.Partner, k.ID), Kind: api.QueueWarning, Cause: s.kind.Name,
+			QueueItem: api.QueueItem{ID: stableid.ItemID(s.kind.Name, k.Partner, k.ID), Kind: api.QueueWarning, Cause: s.kind.Name,
 				Risk: "medium", Partner: ownerOfTests(k), Since: k.First, Page: api.Path("messages", k.Partner, k.entry.Key)}}
 		for _, r := range repeats[i] {
 			item.Last = later(item.Last, r.First)
@@ -278,7 +279,7 @@ func (s *Search) earlierTests(ctx context.Context) ([]missing.Record, error) {
 			tests.Add(d)
 		}
 		ended := ic.First.Before(s.windowStart()) && !orZero(known[tests.InTesting]).Testing
-		dismissed := ic.First.Before(s.dismissals[api.ItemID(ref.Kind, ic.Partner)]) // it had one item for each partner
+		dismissed := ic.First.Before(s.dismissals[stableid.ItemID(ref.Kind, ic.Partner)]) // it had one item for each partner
 		if !ended && !dismissed {
 			records = append(records, missing.New(ref, ic.First, tests))
 		}

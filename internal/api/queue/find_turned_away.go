@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/inbound/refusals"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // transportID is the transport ID of a partner's message.
@@ -30,7 +31,7 @@ func (s *Search) findTurnedAway(ctx context.Context, journalled map[transportID]
 	dismissed := map[string]time.Time{}
 	unread := map[transportID]bool{} // the messages that are missing because their body did not arrive
 	for _, r := range list {
-		id := api.ItemID("turned_away", r.Partner, r.Reason, r.Paused, r.Authenticated, r.Misaddressed)
+		id := stableid.ItemID("turned_away", r.Partner, r.Reason, r.Paused, r.Authenticated, r.Misaddressed)
 		if _, read := dismissed[id]; !read {
 			if dismissed[id], err = s.lastDismissal(ctx, id); err != nil {
 				return err

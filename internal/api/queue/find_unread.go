@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // findUnreadFiles finds the files that came beside a document and were not read, until the same bytes have been accepted. A
@@ -46,7 +47,7 @@ func findUnreadFiles(ctx context.Context, s *Search) error {
 			diagnosis.Detail = k.entry.Detail
 		}
 		delivery := api.JournalEntry{Delivery: &journal.Delivery{Partner: k.Partner, ID: k.entry.Delivery, Seq: k.entry.Seq}}
-		s.Add(Item{records: []missing.Record{k.Record}, QueueItem: api.QueueItem{ID: api.ItemID(s.kind.Name, k.Partner, k.ID),
+		s.Add(Item{records: []missing.Record{k.Record}, QueueItem: api.QueueItem{ID: stableid.ItemID(s.kind.Name, k.Partner, k.ID),
 			Kind: api.QueueFailure, Cause: s.kind.Name, Risk: "medium", Partner: k.Partner, Since: k.First, Page: api.DeliveryPage(delivery),
 			Summary: locale.Count("queue.row.unread_file", 1), Diagnoses: []api.Diagnosis{*status.DiagnosisOf(diagnosis)}}})
 	}

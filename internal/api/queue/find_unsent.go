@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // findRefusedSubmissions finds the documents that a source or drop folder could not submit, until a submission with
@@ -35,7 +36,7 @@ func findRefusedSubmissions(ctx context.Context, s *Search) error {
 			diagnosis.Detail = k.entry.Detail
 		}
 		item := Item{records: []missing.Record{k.Record}, Reason: "from " + k.entry.Source, QueueItem: api.QueueItem{
-			ID: api.ItemID(s.kind.Name, k.Partner, k.ID), Kind: api.QueueFailure, Cause: s.kind.Name, Risk: "high",
+			ID: stableid.ItemID(s.kind.Name, k.Partner, k.ID), Kind: api.QueueFailure, Cause: s.kind.Name, Risk: "high",
 			Partner: k.Partner, Since: k.First, Diagnoses: []api.Diagnosis{*status.DiagnosisOf(diagnosis)}}}
 		item.title = "queue.row.refused_in_folder"
 		if name := k.entry.Source; name != "" {

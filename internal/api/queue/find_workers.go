@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // unattendedEvents is the reason of the item about missing event workers.
@@ -32,7 +33,7 @@ func findUnattendedWork(ctx context.Context, s *Search) error {
 }
 
 func (s *Search) unattendedItem(work, page string) Item {
-	return Item{Reason: work, list: page, QueueItem: api.QueueItem{ID: api.ItemID("no workers", work), Kind: api.QueueFailure,
+	return Item{Reason: work, list: page, QueueItem: api.QueueItem{ID: stableid.ItemID("no workers", work), Kind: api.QueueFailure,
 		Cause: s.kind.Name, Risk: "high", Page: page, Subject: api.Subject{Supplier: locale.Say("restore.all_partners")}}}
 }
 

@@ -12,10 +12,12 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/doc/model"
+	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/store/problemevent"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/store/undelivered"
 )
 
@@ -47,7 +49,7 @@ func itemOfSend(e accounts.Entry, d surrenderDetail) Item {
 
 func itemOfUncertainOriginals(e accounts.Entry, d surrenderDetail) (item Item) {
 	if countOf(e, d) > 0 {
-		item.ID = api.ItemID(api.CauseUncertainOriginals)
+		item.ID = stableid.ItemID(recovery.CauseUncertainOriginals)
 	}
 	return item
 }
@@ -65,7 +67,7 @@ func droppingEvents(reason string) []surrender {
 
 func itemOfUncheckedDuplicates(_ accounts.Entry, d surrenderDetail) (item Item) {
 	if d.Discarded == 0 { // otherwise it was a dead letter
-		item.ID = api.ItemID(uncheckedDuplicates)
+		item.ID = stableid.ItemID(uncheckedDuplicates)
 	}
 	return item
 }
@@ -137,7 +139,7 @@ func (s *Search) addGivenUp(ctx context.Context, n notice, since time.Time, data
 	if data.Dismissed = n.Dismissed; n.Dismissed {
 		counted := map[string]bool{}
 		var sums []model.Money
-		for e := range s.auditEntries(ctx, &err, api.DismissalAction, since) {
+		for e := range s.auditEntries(ctx, &err, accounts.DismissalAction, since) {
 			var d dismissal
 			// A later dismissal of an item includes the earlier ones, unless each covers only some occurrences.
 			if json.Unmarshal(e.Detail, &d) != nil || d.Problem != n.ID || counted[e.Subject] && d.Until.IsZero() {

@@ -14,6 +14,7 @@ import (
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 )
 
 // Item is one occurrence of a problem, or the row that represents several.
@@ -101,7 +102,7 @@ func (item Item) problemID() string {
 	if by&byReason != 0 {
 		fingerprint = append(fingerprint, item.Reason)
 	}
-	return api.ItemID(fingerprint...)
+	return stableid.ItemID(fingerprint...)
 }
 
 // groupable reports whether other items can have the same problem.

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/status"
 	"github.com/edigw/edigw/internal/inbound/missing"
@@ -112,7 +111,7 @@ func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *S
 	s.closed = maps.Clone(s.assignees)
 	var lookupErr error
 	s.dismissedForGood = func(id string) bool {
-		entries, err := s.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: id, Limit: 1})
+		entries, err := s.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: accounts.DismissalAction, Subject: id, Limit: 1})
 		lookupErr = cmp.Or(lookupErr, err)
 		return len(entries) > 0
 	}
@@ -210,7 +209,7 @@ func (s *Search) windowStart() time.Time { return s.cursor.Updated.Add(-Window) 
 
 func (s *Search) readDismissals(ctx context.Context) (map[string]time.Time, error) {
 	dismissals := map[string]time.Time{}
-	filter := accounts.AuditFilter{Action: api.DismissalAction, Since: s.windowStart(), Limit: 1000}
+	filter := accounts.AuditFilter{Action: accounts.DismissalAction, Since: s.windowStart(), Limit: 1000}
 	for {
 		entries, err := s.Accounts.ListAudit(ctx, filter)
 		for _, e := range entries {
@@ -228,7 +227,7 @@ func (s *Search) lastDismissal(ctx context.Context, id string) (time.Time, error
 	if at, recently := s.dismissals[id]; recently {
 		return at, nil
 	}
-	entries, err := s.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: id, Limit: 1})
+	entries, err := s.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: accounts.DismissalAction, Subject: id, Limit: 1})
 	if len(entries) == 0 {
 		return time.Time{}, err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -80,7 +81,7 @@ func (s *Search) storedRequests(ctx context.Context, p *partners.Partner) ([]*jo
 				continue
 			}
 			seen[d.TransportID] = d.TransportID != ""
-			id := api.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay()) // as in findRefusals
+			id := stableid.ItemID(refused, d.Partner, d.Outcome, d.Received.UTC().YearDay()) // as in findRefusals
 			if _, read := dismissed[id]; !read {
 				if dismissed[id], err = s.lastDismissal(ctx, id); err != nil {
 					return nil, err

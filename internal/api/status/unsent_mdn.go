@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -37,8 +38,8 @@ func (r Reader) openUnsentMDN(ctx context.Context, p *partners.Partner) (*journa
 	if err != nil || i < 0 || len(p.AS2.Names) == 0 {
 		return nil, err
 	}
-	dismissals, err := r.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction,
-		Subject: api.ItemID("unsent_acknowledgement", p.ID, CauseMDNNotSent), Since: rows[i].Received, Limit: 1})
+	dismissals, err := r.Accounts.ListAudit(ctx, accounts.AuditFilter{Action: accounts.DismissalAction,
+		Subject: stableid.ItemID("unsent_acknowledgement", p.ID, CauseMDNNotSent), Since: rows[i].Received, Limit: 1})
 	if err != nil || len(dismissals) > 0 {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/platform/display"
@@ -50,7 +49,7 @@ func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 		remedy := "send the request that `edigw database recovery show` prints for the partner or its hub, " +
 			"or run `edigw database recovery close " + w.Partner + "`"
 		switch {
-		case w.Cause == api.CauseUncertainOriginals:
+		case w.Cause == recovery.CauseUncertainOriginals:
 			remedy = "list them with `edigw subscriptions parked NAME`, then run `edigw database recovery originals`"
 		case w.Partner == "":
 			remedy = "when that is done, run `edigw queue dismiss " + w.ID + "`"

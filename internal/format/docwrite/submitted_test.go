@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -17,6 +18,9 @@ func TestSubmissionsAcceptTheFieldsOfStoredDocuments(t *testing.T) {
 		}
 		if t.Kind() != reflect.Struct {
 			return t.Kind().String()
+		}
+		if t.PkgPath() == reflect.TypeFor[model.Document]().PkgPath() {
+			return t.Name()
 		}
 		shape := map[string]any{}
 		for _, f := range fieldsOf(t) {

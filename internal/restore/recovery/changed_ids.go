@@ -7,15 +7,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/outbox"
 )
 
 // ChangedIDs implements backend.Restores. It needs only Pool.
-func (k *Keeper) ChangedIDs(ctx context.Context) (changes []backend.IDChange, err error) {
+func (k *Keeper) ChangedIDs(ctx context.Context) (changes []IDChange, err error) {
 	restored, err := outbound.LastRestore(ctx, k.Pool)
 	if err != nil || restored.IsZero() {
 		return nil, err
@@ -28,7 +26,7 @@ func (k *Keeper) ChangedIDs(ctx context.Context) (changes []backend.IDChange, er
 	if err != nil {
 		return nil, err
 	}
-	if changes, err = pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.IDChange], `
+	if changes, err = pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[IDChange], `
 		with marks as not materialized (select * from recovery_delivery where partner_id = any(array(select partner_id from partner)))
 		select cause, max(restored_at) from (
 			select $1::text as cause, restored_at from marks where recipient = $2
@@ -37,7 +35,7 @@ func (k *Keeper) ChangedIDs(ctx context.Context) (changes []backend.IDChange, er
 				select restored_at from marks where recipient = $4 union all select restored_at from recovery_gap) as losses
 			where $5 and restored_at > $6) as changes
 		group by cause order by cause`,
-		api.CauseNewEventIDs, lostUnstable, api.CauseNewDocumentIDs, lostMessage, statusesApart, earliest); err != nil {
+		CauseNewEventIDs, lostUnstable, CauseNewDocumentIDs, lostMessage, statusesApart, earliest); err != nil {
 		return nil, fmt.Errorf("look for documents that return under new IDs: %w", err)
 	}
 	return changes, nil

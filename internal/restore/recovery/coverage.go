@@ -9,7 +9,6 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/restore/detection"
@@ -127,8 +126,8 @@ func (k *Keeper) gapAfter(ctx context.Context, restore *gap, gateways []detectio
 	return gapOfNewGateways(gateways, earliest), nil
 }
 
-func (g *gap) unwitnessed() backend.Loss {
-	return backend.Loss{Since: g.from, RestoredAt: g.until, Unwitnessed: true}
+func (g *gap) unwitnessed() Loss {
+	return Loss{Since: g.from, RestoredAt: g.until, Unwitnessed: true}
 }
 
 func (g *gap) cannotTell() string {

@@ -9,7 +9,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/dedup"
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/outbox"
@@ -195,7 +194,7 @@ func (k *Keeper) mayBeUnlogged(ctx context.Context, s *outbox.Subscription, r *o
 				or left(stamp, 8) between '1' and to_char(last_day, 'YYYYMMDD'))
 			from document where partner_id = $1 and message_id = $3), true)
 		from period`,
-		r.Partner, file.Recipient, file.MessageID, file.Content, s.Created, api.OriginalsDelivered,
+		r.Partner, file.Recipient, file.MessageID, file.Content, s.Created, OriginalsDelivered,
 	).Scan(&may); err != nil {
 		return false, fmt.Errorf("compare an original with the period that no receipt log covers: %w", err)
 	}

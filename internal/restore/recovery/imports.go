@@ -9,7 +9,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/projection/lost"
 	"github.com/edigw/edigw/internal/store/accounts"
 )
@@ -48,7 +47,7 @@ func importLoss(d *decision, destinations []lost.Destination) lost.Loss {
 
 // followImport ends the wait for a lost import once it has been repeated, or an administrator has given it up.
 func (k *Keeper) followImport(ctx context.Context, d *decision) error {
-	entries, err := accounts.AuditSince(ctx, k.Pool, d.At, d.Action+"|erp_destination.recovered|"+api.ImportsClosed, nil)
+	entries, err := accounts.AuditSince(ctx, k.Pool, d.At, d.Action+"|erp_destination.recovered|"+ImportsClosed, nil)
 	if err != nil {
 		return err
 	}
@@ -56,7 +55,7 @@ func (k *Keeper) followImport(ctx context.Context, d *decision) error {
 	if !slices.ContainsFunc(entries, func(e accounts.Entry) bool { return e.Action == d.Action && importOf(e) == d.Import }) {
 		outcome = listed
 		if !slices.ContainsFunc(entries, func(e accounts.Entry) bool {
-			concernsImport := e.Action == api.ImportsClosed || e.Subject == d.Subject || d.Action == keysImported
+			concernsImport := e.Action == ImportsClosed || e.Subject == d.Subject || d.Action == keysImported
 			return e.Action != d.Action && concernsImport
 		}) {
 			return nil

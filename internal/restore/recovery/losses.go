@@ -8,8 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/restore/detection"
@@ -20,7 +18,7 @@ import (
 // The work queue must be the same in every process, so these methods read no receipt log.
 
 // Losses implements backend.Restores. It needs only Pool and Now.
-func (k *Keeper) Losses(ctx context.Context) ([]backend.Loss, error) {
+func (k *Keeper) Losses(ctx context.Context) ([]Loss, error) {
 	list, err := k.lossesOfRestores(ctx)
 	if err != nil {
 		return nil, err
@@ -33,8 +31,8 @@ func (k *Keeper) Losses(ctx context.Context) ([]backend.Loss, error) {
 }
 
 // lossesOfRestores returns a loss for each partner with missing messages, and one without a partner for an unlogged period.
-func (k *Keeper) lossesOfRestores(ctx context.Context) ([]backend.Loss, error) {
-	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.Loss], `
+func (k *Keeper) lossesOfRestores(ctx context.Context) ([]Loss, error) {
+	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[Loss], `
 		select partner_id, max(restored_at), coalesce(min(acknowledged_at), 'epoch'), false from recovery_message group by 1
 		union all
 		select '', max(restored_at), min(since), false from recovery_gap
@@ -65,9 +63,9 @@ func (k *Keeper) isFollowed(ctx context.Context, restored time.Time) (bool, erro
 	return err == nil && !restored.Before(earliest), err
 }
 
-func (k *Keeper) isDismissed(ctx context.Context, l backend.Loss) (bool, error) {
+func (k *Keeper) isDismissed(ctx context.Context, l Loss) (bool, error) {
 	audit := accounts.Store{Pool: k.Pool}
-	dismissals, err := audit.ListAudit(ctx, accounts.AuditFilter{Action: api.DismissalAction, Subject: l.ItemID(), Limit: 1})
+	dismissals, err := audit.ListAudit(ctx, accounts.AuditFilter{Action: accounts.DismissalAction, Subject: l.ItemID(), Limit: 1})
 	return len(dismissals) > 0, err
 }
 

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +14,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/projection/lost"
@@ -118,9 +116,12 @@ func (k *Keeper) BeforeResume(ctx context.Context) error {
 	return notYet("released invoices are still being checked against the decisions from before the restore; try again shortly")
 }
 
-func notYet(detail string) error {
-	return &api.Problem{Status: http.StatusConflict, Type: "not-decided", Detail: detail}
-}
+// Refusal explains why a step of the recovery cannot be taken now.
+type Refusal struct{ Reason string }
+
+func (r *Refusal) Error() string { return r.Reason }
+
+func notYet(reason string) error { return &Refusal{reason} }
 
 func poll(try func() (bool, error)) (bool, error) {
 	for deadline := time.Now().Add(pollTimeout); ; time.Sleep(100 * time.Millisecond) {

@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/edi/msgtype"
-	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/store/outbox"
 )
@@ -172,8 +171,8 @@ func (k *Keeper) versionsIn(ctx context.Context, events []*outbox.Record, restor
 
 // UncertainVersions implements backend.Restores. A further version reopens a dismissed item. Documents without a number are
 // represented by the first since the restore, so that a daily report does not.
-func (k *Keeper) UncertainVersions(ctx context.Context, dismissal string) ([]backend.Version, error) {
-	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[backend.Version], `
+func (k *Keeper) UncertainVersions(ctx context.Context, dismissal string) ([]Version, error) {
+	list, err := pgrows.All(ctx, k.Pool, pgx.RowToStructByPos[Version], `
 		select * from (
 			select distinct on (d.partner_id, d.class, d.number)
 				left(encode(sha256(uuid_send(d.document_id)), 'hex'), 20) as item, d.partner_id, d.document_id, d.number, d.received_at

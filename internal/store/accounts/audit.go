@@ -130,3 +130,6 @@ func AuditOf(ctx context.Context, tx pgx.Tx, action string, subjects []string) (
 	}
 	return entries, nil
 }
+
+// DismissalAction is the audit action that removes an item from the queue. Its subject is the item's ID.
+const DismissalAction = "queue.dismissed"

@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/hex"
+	"fmt"
 	"slices"
 
 	"github.com/google/uuid"
@@ -56,4 +58,10 @@ func Range(id uuid.UUID) (first, last uuid.UUID) {
 func Sortable(row, id uuid.UUID) uuid.UUID {
 	copy(row[sharedBytes:], id[sharedBytes:])
 	return row
+}
+
+// ItemID returns an ID that is the same in every process, for the values that identify a queue item or a problem.
+func ItemID(identity ...any) string {
+	sum := sha256.Sum256(fmt.Appendln(nil, identity...))
+	return hex.EncodeToString(sum[:10])
 }

@@ -13,13 +13,14 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/protocol/filetimes"
+	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -295,23 +296,23 @@ func scenarios() map[string]scenario {
 				if restored[partner].IsZero() {
 					restored[partner] = time.Now()
 				}
-				r.losses = append(r.losses, backend.Loss{Partner: partner, RestoredAt: restored[partner]})
+				r.losses = append(r.losses, recovery.Loss{Partner: partner, RestoredAt: restored[partner]})
 			},
 			fix: func(r *rig) {
-				r.losses = slices.DeleteFunc(r.losses, func(l backend.Loss) bool { return l.Partner == "acme" })
+				r.losses = slices.DeleteFunc(r.losses, func(l recovery.Loss) bool { return l.Partner == "acme" })
 				delete(restored, "acme")
 			}},
 		"changed_ids": {
 			occur: func(r *rig, cause string, n int) {
-				cause = map[string]string{"acme": api.CauseNewEventIDs, "bolt": api.CauseNewDocumentIDs}[cause]
-				r.changes = append(r.changes, backend.IDChange{Cause: cause, RestoredAt: time.Unix(int64(max(n, 3)), 0)})
+				cause = map[string]string{"acme": recovery.CauseNewEventIDs, "bolt": recovery.CauseNewDocumentIDs}[cause]
+				r.changes = append(r.changes, recovery.IDChange{Cause: cause, RestoredAt: time.Unix(int64(max(n, 3)), 0)})
 			}},
 		"uncertain_originals": {oneCause: true,
 			occur: func(r *rig, name string, n int) { r.park(name, n, true) },
 			fix:   sql(`delete from subscription_event`)},
 		"uncertain_version": {
 			occur: func(r *rig, partner string, n int) {
-				r.versions = append(r.versions, backend.Version{Item: api.ItemID(n), Partner: partner, ReceivedAt: time.Now()})
+				r.versions = append(r.versions, recovery.Version{Item: stableid.ItemID(n), Partner: partner, ReceivedAt: time.Now()})
 			}},
 		"go_live": {
 			occur: func(r *rig, partner string, _ int) {

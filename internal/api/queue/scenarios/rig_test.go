@@ -15,11 +15,11 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api/apiserver"
-	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/projection/indexes"
+	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/webtest"
@@ -158,15 +158,15 @@ func (r *rig) refuseRequest(claimed, from string) {
 
 // restores is a backend.Restores whose findings a test sets.
 type restores struct {
-	losses   []backend.Loss
-	changes  []backend.IDChange
-	versions []backend.Version
+	losses   []recovery.Loss
+	changes  []recovery.IDChange
+	versions []recovery.Version
 }
 
-func (f *restores) Losses(context.Context) ([]backend.Loss, error)         { return f.losses, nil }
-func (f *restores) RequestFor(context.Context, string) (string, error)     { return "", nil }
-func (f *restores) ChangedIDs(context.Context) ([]backend.IDChange, error) { return f.changes, nil }
+func (f *restores) Losses(context.Context) ([]recovery.Loss, error)         { return f.losses, nil }
+func (f *restores) RequestFor(context.Context, string) (string, error)      { return "", nil }
+func (f *restores) ChangedIDs(context.Context) ([]recovery.IDChange, error) { return f.changes, nil }
 
-func (f *restores) UncertainVersions(context.Context, string) ([]backend.Version, error) {
+func (f *restores) UncertainVersions(context.Context, string) ([]recovery.Version, error) {
 	return f.versions, nil
 }
