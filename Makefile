@@ -41,8 +41,8 @@ GO_RACE = export GORACE=atexit_sleep_ms=0; $(DEV) CGO_ENABLED=1 && $(GO_TEST) -r
 
 # make test omits these packages, and keeps the rules and the receiving path.
 SLOW_PACKAGES := internal/api% internal/cli% internal/server% web examples/% migrations test/identity test/trade \
-	internal/transport/source% internal/transport/dropfolder internal/format/ledgerfile \
-	$(addprefix internal/outbound/,channel originals submit% targets) \
+	$(addprefix internal/transport/,client dropfolder originals source% submit%) \
+	internal/outbound/channel internal/outbound/targets internal/format/ledgerfile \
 	internal/payables/%/scenarios $(addprefix internal/payables/,erp% books complete invoices matching respond scan%) \
 	internal/projection $(addprefix internal/projection/,archive% baselines conversion reporting) \
 	internal/restore/detection internal/restore/recovery internal/store/health internal/postgres/embeddedpg internal/testkit/pgtest
@@ -63,7 +63,7 @@ RACE_PACKAGES := ./internal/transport/httpin ./internal/store/outbox ./internal/
 RACE_TESTS    := Concurrent|AtOnce|Parallel|Batch|Group|Crowd|Lease|Slots|ThirtyTwo|Wait
 # The packages that start goroutines or hold locks, except the large front ends.
 CONCURRENT_PACKAGES := $(RACE_PACKAGES) ./gateway ./as2 ./as4 ./as4/wssec ./edifact ./examples/... ./migrations ./partners/... \
-	./internal/{outbound,platform,postgres,projection,restore,retention,server,transport}/... ./internal/api/{client,queue/...} \
+	./internal/{outbound,platform,postgres,projection,restore,retention,server,transport}/... ./internal/api/queue/... \
 	./internal/cli/{demo,outfile} ./internal/format/unwrap ./internal/protocol/{header,httpbody,keystore,oauth} \
 	./internal/store/{accounts,health,journal,stableid,undelivered} ./internal/testkit/{pgtest,wait} \
 	./internal/payables/{books,complete,erp/...,matching,payment/scenarios,respond/scenarios,scan}
@@ -170,7 +170,7 @@ test-postgresql: ## Run the database tests on the oldest and newest supported Po
 		"$$EDIGW_PG_BIN/postgres" --version; \
 		$(GO_TEST) -count=1 $$packages || status=1; \
 		$(GO_TEST) -tags $(LONG_TAGS) -count=1 ./test/postgres ./gateway ./internal/store/outbox ./internal/payables/{erp,payment}/scenarios \
-			./internal/payables/matching ./internal/projection/reporting ./internal/outbound/submit/scenarios || status=1; \
+			./internal/payables/matching ./internal/projection/reporting ./internal/transport/submit/scenarios || status=1; \
 	done; exit $$status
 
 verify: setup lint ## Run the lint target, then check the import rules, table ownership and schema.sql

@@ -70,7 +70,7 @@ var groupRules = []importRule{
 	{"internal/projection", sqlOnly, slices.Concat(core, []string{"internal/projection/baselines"})},
 	{"internal/payables", sqlOnly, slices.Concat(core, []string{"internal/projection/..."})},
 	{"internal/inbound", sqlOnly, slices.Concat(stores, content)}, // the gateway calls these packages
-	{"internal/transport", either, slices.Concat(transport, []string{"internal/transport/httpin", "internal/outbound/targets", "internal/format/...", "internal/api/client"})},
+	{"internal/transport", either, slices.Concat(transport, []string{"internal/transport/httpin", "internal/outbound/targets", "internal/format/...", "internal/transport/client"})},
 	{"internal/payables/scan", pure, services},
 	{"internal/api", httpOnly, services},
 	{"web", httpOnly, slices.Concat(services, []string{"internal/api/..."})},

@@ -159,8 +159,8 @@ var limitTables = map[string][]limit{
 		{"UNB, UNG, UNH, ISA, GS or ST segment", "edifact.MaxHeader x12.MaxHeader", inBytes, ""},
 	},
 	"sending": {
-		{"Submission size (status 413)", "internal/outbound/submit.MaxSize", inBytes, ""},
-		{"Groups per submission", "internal/outbound/submit.maxGroups", asCount, ""},
-		{"Idempotency key of a submission, in bytes", "internal/outbound/submit.maxKeyLength", asCount, ""},
+		{"Submission size (status 413)", "internal/transport/submit.MaxSize", inBytes, ""},
+		{"Groups per submission", "internal/transport/submit.maxGroups", asCount, ""},
+		{"Idempotency key of a submission, in bytes", "internal/transport/submit.maxKeyLength", asCount, ""},
 	},
 }

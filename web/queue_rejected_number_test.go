@@ -9,9 +9,9 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 func TestRejectionNamesTheRejectedDocument(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/site"
-	apiclient "github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/server"
+	apiclient "github.com/edigw/edigw/internal/transport/client"
 )
 
 // Counts miss the cost of garbage collection, commits and filters. The cases in this file therefore compare the CPU time of

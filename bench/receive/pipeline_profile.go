@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // startProfiles starts a CPU profile of the gateway, if profiles are wanted. The returned function waits for it, and

@@ -19,9 +19,9 @@ import (
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/bench/limit"
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 const (

@@ -24,7 +24,6 @@ import (
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/projection/baselines"
 	"github.com/edigw/edigw/internal/retention/purge"
@@ -33,6 +32,7 @@ import (
 	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source/store"
+	"github.com/edigw/edigw/internal/transport/submit"
 	"github.com/edigw/edigw/partners"
 	"github.com/edigw/edigw/web"
 )

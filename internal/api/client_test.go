@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 func TestTruncatedSearchIsNoted(t *testing.T) {

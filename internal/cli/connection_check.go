@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/transport/client"
 	"github.com/edigw/edigw/internal/transport/source"
 )
 

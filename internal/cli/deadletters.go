@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 type deadlettersCommand struct {

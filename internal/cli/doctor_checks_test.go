@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/cli/doctor"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // failedDoctorChecks runs doctor and returns the failed checks by name.

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/cli/doctor"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 func TestDoctorChecksThePortsInUse(t *testing.T) {

@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/format/ledgerfile"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/table"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 type erpImport struct {

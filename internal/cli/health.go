@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // healthCommand probes the local gateway. It serves as the health check of containers that have no curl.

@@ -7,10 +7,10 @@ import (
 	"strconv"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/cli/keyimport"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // importsCommand imports the files or deduplication keys that a previous gateway has processed.

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // ingestCommand submits files to the HTTP ingress on behalf of a partner.

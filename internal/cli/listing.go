@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // listing holds the flags of a long list, which shows one page by default.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 func TestDemo(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -14,11 +14,11 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/api/client/sending"
+	"github.com/edigw/edigw/internal/cli/sending"
 	"github.com/edigw/edigw/internal/outbound"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/usage"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // submitTimeout is how long the gateway may take to validate and store a file. It allows for the largest ones.

@@ -15,9 +15,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // subscriptionsRig is a gateway with the partner acme. It may connect to 127.0.0.1, and has a secret file named "key".

@@ -5,10 +5,10 @@ import (
 	"os"
 	"time"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/cli/outfile"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server/faults"
+	"github.com/edigw/edigw/internal/transport/client"
 	"github.com/edigw/edigw/internal/transport/dropfolder"
 )
 

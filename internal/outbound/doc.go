@@ -2,9 +2,9 @@
 // promises one interchange per submission, the same identifiers and bytes on every attempt, and a status that claims
 // no more than is known.
 //
-// The life of a [Message], by file:
+// Package submit, in internal/transport, recognises, envelopes and validates a submission. The further life of a
+// [Message], by file:
 //
-//	submit/      recognises, envelopes and validates a submission (prepare.go), and maps stored messages again
 //	accept.go    commits the idempotency key, the control numbers, the final bytes and the task together
 //	key.go       recognises a repeated submission
 //	duplicate.go holds a submission that repeats a document number

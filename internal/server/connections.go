@@ -18,11 +18,11 @@ import (
 
 	"github.com/edigw/edigw/internal/api/backend"
 	"github.com/edigw/edigw/internal/outbound/docread"
-	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/platform/groupfile"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/transport/originals"
 	"github.com/edigw/edigw/internal/transport/source"
 	"github.com/edigw/edigw/partners/keys"
 )

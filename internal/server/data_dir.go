@@ -13,11 +13,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/owner"
 	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/restore/backupstate"
 	"github.com/edigw/edigw/internal/restore/detection"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // DatabaseUse records how the last gateway of a data directory reached its database, so that commands, which lack the

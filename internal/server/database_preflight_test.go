@@ -15,9 +15,9 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
+	"github.com/edigw/edigw/internal/transport/client"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -10,11 +10,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 func TestADataFolderHasOneToken(t *testing.T) {

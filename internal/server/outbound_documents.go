@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // documentWorkers is the number of messages that one process sends at the same time. It exceeds the highest

@@ -10,7 +10,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/api/backend"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/restore/detection"
 	"github.com/edigw/edigw/internal/restore/recovery"
@@ -18,6 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // physicalBackup is like backup, but the copy has the identity of the original, as a base backup does.

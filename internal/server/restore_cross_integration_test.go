@@ -12,10 +12,10 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 func TestRestoreBlocksInvoicesUntilARestrictionIsRepeated(t *testing.T) {

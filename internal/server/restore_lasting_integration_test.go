@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // waitAfterRestore lets 40 days pass.

@@ -13,10 +13,10 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/gateway"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/restore/detection"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 const documentNumbers = `select string_agg(number, ' ' order by number) from document`

@@ -19,10 +19,10 @@ import (
 
 	"github.com/edigw/edigw/as4"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/protocol/header"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // routeRig is a gateway of organisation buyer, with a server that records what its partners are sent.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/coreos/go-systemd/v22/daemon"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/periodic"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // NotifySystemd reports the server as ready to systemd and starts feeding its watchdog (see sd_notify(3)). Call the

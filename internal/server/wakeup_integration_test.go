@@ -18,7 +18,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/postgres/embeddedpg"
@@ -27,6 +26,7 @@ import (
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/client"
 	"github.com/edigw/edigw/internal/transport/source/store"
 	"github.com/edigw/edigw/partners"
 )

@@ -13,8 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/testkit"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // queueCounts returns how much the rows of the work queue count, by cause.

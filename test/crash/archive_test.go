@@ -29,11 +29,11 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/edigw/edigw/bench/invoic"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/testkit/seaweed"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 var archiveOriginals = flag.Int("originals", 600, "invoices in TestArchiveDrill")

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 type object = map[string]any

@@ -22,7 +22,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // These programs do only what the manual says. None of them looks at a document's key or number to avoid a repeat.

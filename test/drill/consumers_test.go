@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/testkit"
 	testsite "github.com/edigw/edigw/internal/testkit/site"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // consumerRun plays moves, restores, resends and a purge against one gateway without payment checks. Its oracle counts the

@@ -18,9 +18,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/edigw/edigw/bench/site"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/dovecot"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // run plays a history against one installation. Only the senders and the ERP work concurrently with its steps.

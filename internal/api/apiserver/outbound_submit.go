@@ -13,9 +13,9 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/protocol/filetimes"
 	"github.com/edigw/edigw/internal/protocol/httpbody"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // maxWarningHeaders limits the warnings of a dry run, because proxies limit the size of a response header.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // The history's ERP imports released invoices from a folder, and reports their status through the API.

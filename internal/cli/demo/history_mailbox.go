@@ -22,7 +22,7 @@ import (
 	"github.com/emersion/go-imap/v2/imapserver/imapmemserver"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 const (

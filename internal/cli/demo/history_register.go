@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // loadRegister loads the supplier register, and maps one supplier's articles to the ERP's item numbers.

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/cli/demo"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/testkit/apicheck"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 func TestHistoryLeavesOpenWorkAndTheRealClock(t *testing.T) {

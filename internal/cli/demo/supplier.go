@@ -11,10 +11,10 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
-	"github.com/edigw/edigw/internal/api/client/sending"
+	"github.com/edigw/edigw/internal/cli/sending"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/transport/client"
 	"github.com/edigw/edigw/partners"
 )
 

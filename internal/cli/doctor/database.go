@@ -11,12 +11,12 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/postgres/embeddedpg"
 	"github.com/edigw/edigw/internal/restore/detection"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/store/journal"
+	"github.com/edigw/edigw/internal/transport/client"
 	"github.com/edigw/edigw/migrations"
 )
 

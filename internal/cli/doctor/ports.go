@@ -5,8 +5,8 @@ import (
 	"net/url"
 	"slices"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/server"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // listeners checks that each listen address is free or belongs to the gateway of this data directory. For an address

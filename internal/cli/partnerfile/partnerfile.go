@@ -14,9 +14,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/format/guide"
 	"github.com/edigw/edigw/internal/platform/textfile"
+	"github.com/edigw/edigw/internal/transport/client"
 	"github.com/edigw/edigw/partners"
 )
 

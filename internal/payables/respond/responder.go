@@ -17,10 +17,10 @@ import (
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
 	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/transport/submit"
 	"github.com/edigw/edigw/partners"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/api/client"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // tokenRefreshAge is the age at which a temporary token is replaced. It expires after a day.

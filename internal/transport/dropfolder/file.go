@@ -11,9 +11,9 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/protocol/filetimes"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // claimedFile is a file that this run has claimed.

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/platform/display"
 	"github.com/edigw/edigw/internal/platform/periodic"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // How often the watcher looks for stray folders, and how often it repeats an unchanged report.

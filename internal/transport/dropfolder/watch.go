@@ -22,9 +22,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/edi"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/platform/periodic"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // Bounds of the retry delay.

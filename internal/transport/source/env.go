@@ -12,8 +12,8 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/missing"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/outbound/targets"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // Host holds the parts of a gateway process that all its sources share.

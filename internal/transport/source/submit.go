@@ -16,7 +16,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // The values of Spec.Direction.

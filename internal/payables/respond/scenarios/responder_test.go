@@ -26,7 +26,6 @@ import (
 	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/format/formats"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/payables/erp"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/respond"
@@ -35,6 +34,7 @@ import (
 	"github.com/edigw/edigw/internal/store/receiptlog"
 	"github.com/edigw/edigw/internal/testkit/erptest"
 	"github.com/edigw/edigw/internal/testkit/webtest"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // interchangeDate is read once, so that an interchange that is built again after midnight has the same bytes.

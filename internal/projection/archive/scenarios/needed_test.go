@@ -21,7 +21,6 @@ import (
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/format/readers"
 	"github.com/edigw/edigw/internal/outbound/channel"
-	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/payables"
 	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/platform/objects"
@@ -30,6 +29,7 @@ import (
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/transport/httpin"
+	"github.com/edigw/edigw/internal/transport/originals"
 	"github.com/edigw/edigw/partners"
 )
 

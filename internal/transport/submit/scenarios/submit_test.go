@@ -17,7 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/api/inspect"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // valid requires that text has the given number of messages and no error.

@@ -14,12 +14,12 @@ import (
 
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/format/formats"
-	"github.com/edigw/edigw/internal/outbound/originals"
 	"github.com/edigw/edigw/internal/outbound/targets"
 	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/pickup"
 	"github.com/edigw/edigw/internal/testkit/webtest"
+	"github.com/edigw/edigw/internal/transport/originals"
 )
 
 // rig is a gateway with a subscription to originals, whose streams the test runs step by step. Its tests are not

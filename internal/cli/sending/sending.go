@@ -1,5 +1,4 @@
-// Package sending submits documents through the API of a running gateway, and waits for their status. It is separate
-// from package client, which package api depends on.
+// Package sending submits documents through the API of a running gateway, and waits for their status.
 package sending
 
 import (
@@ -14,8 +13,8 @@ import (
 
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/api"
-	"github.com/edigw/edigw/internal/api/client"
 	"github.com/edigw/edigw/internal/outbound"
+	"github.com/edigw/edigw/internal/transport/client"
 )
 
 // Client adds the operations of sending to an API client.

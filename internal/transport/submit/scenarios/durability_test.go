@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/wait"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 func TestRepeatIsConfirmedOnlyWhenTheFirstSubmissionIsDurable(t *testing.T) {

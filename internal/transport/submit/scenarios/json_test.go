@@ -9,7 +9,7 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
+	"github.com/edigw/edigw/internal/transport/submit"
 )
 
 // jsonExample returns an example of the manual in which acme is the recipient, with further pairs of old and new text.

@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/outbound"
-	"github.com/edigw/edigw/internal/outbound/submit"
 	"github.com/edigw/edigw/internal/store/outbox"
+	"github.com/edigw/edigw/internal/transport/submit"
 	"github.com/edigw/edigw/partners"
 )
 
