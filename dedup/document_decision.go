@@ -33,7 +33,7 @@ type DocumentDecision struct {
 	Number, Supplier, Currency        string
 	Amount                            string // the amount due as a decimal number, or empty
 	Cancellation, Test                bool
-	StoredKey                         [32]byte // see GuardRef
+	StoredKey                         [32]byte // see lineage.Ref
 	DeliveryNotes                     []int64  // of a held despatch advice, as shipment keys
 
 	// The content digest and the stamp of a held message.

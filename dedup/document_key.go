@@ -11,22 +11,12 @@ import (
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
-// GuardRef is a document key: it identifies a partner's business document independently of the interchange. See
-// model.Document.GuardKey.
-type GuardRef = lineage.Ref
-
-// Guard is a row of document_key: the documents posted under one key, with their content digests.
-type Guard = lineage.Lineage
-
-// End is the reason why a document is not live.
-type End = lineage.End
-
 // guardBatch bounds the document keys in one statement. Consecutive statements preserve the lock order.
 const guardBatch = 20_000
 
 // QueueGuards inserts document keys, each with its first document. The keys must be sorted and distinct. The "inserted"
 // callback is called for each key that did not already exist.
-func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
+func QueueGuards(b *pgx.Batch, guards []*lineage.Lineage, inserted func(lineage.Ref)) {
 	for part := range slices.Chunk(guards, guardBatch) {
 		var partner, key, contents, document, messageID, stamp, purgeOn pgbulk.Column
 		for _, g := range part {
@@ -46,7 +36,7 @@ func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 			returning partner_id, document_key`, &partner, &key, &contents, &document, &messageID, &stamp, &purgeOn,
 		).Query(func(rows pgx.Rows) error {
 			defer rows.Close()
-			var r GuardRef
+			var r lineage.Ref
 			var k []byte
 			for rows.Next() {
 				if err := rows.Scan(&r.Partner, &k); err != nil {
@@ -62,7 +52,7 @@ func QueueGuards(b *pgx.Batch, guards []*Guard, inserted func(GuardRef)) {
 
 // QueueGuardLock locks the existing rows of the given document keys, which must be sorted. Read the rows with
 // QueueGuardRead afterwards.
-func QueueGuardLock(b *pgx.Batch, refs []GuardRef) {
+func QueueGuardLock(b *pgx.Batch, refs []lineage.Ref) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)
 		b.Queue(`select g.partner_id from `+eachGuard(` for update`), partner, key)
@@ -78,7 +68,7 @@ func eachGuard(lock string) string {
 }
 
 // QueueGuardRead reads the existing rows of the given document keys and stores them in guards.
-func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
+func QueueGuardRead(b *pgx.Batch, refs []lineage.Ref, guards map[lineage.Ref]*lineage.Lineage) {
 	for part := range slices.Chunk(refs, guardBatch) {
 		partner, key := splitGuards(part)
 		b.Queue(`
@@ -87,7 +77,7 @@ func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 		).Query(func(rows pgx.Rows) error {
 			defer rows.Close()
 			for rows.Next() {
-				var g Guard
+				var g lineage.Lineage
 				var key, contents []byte
 				if err := rows.Scan(&g.Partner, &key, &contents, &g.Documents, &g.MessageID, &g.Stamp, &g.Imported, &g.PurgeOn); err != nil {
 					return err
@@ -96,7 +86,7 @@ func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 				for c := range slices.Chunk(contents, 32) {
 					g.Contents = append(g.Contents, [32]byte(c))
 				}
-				guards[g.GuardRef] = &g
+				guards[g.Ref] = &g
 			}
 			return rows.Err()
 		})
@@ -104,7 +94,7 @@ func QueueGuardRead(b *pgx.Batch, refs []GuardRef, guards map[GuardRef]*Guard) {
 }
 
 // QueueGuardChanges updates the rows of the keys that have changed.
-func QueueGuardChanges(b *pgx.Batch, guards []*Guard) {
+func QueueGuardChanges(b *pgx.Batch, guards []*lineage.Lineage) {
 	for _, g := range guards {
 		if !g.Changed() {
 			continue
@@ -121,7 +111,7 @@ func QueueGuardChanges(b *pgx.Batch, guards []*Guard) {
 	}
 }
 
-func splitGuards(refs []GuardRef) (partners []string, keys pgtype.FlatArray[[]byte]) {
+func splitGuards(refs []lineage.Ref) (partners []string, keys pgtype.FlatArray[[]byte]) {
 	partners, keys = make([]string, len(refs)), make(pgtype.FlatArray[[]byte], len(refs))
 	for i := range refs {
 		partners[i], keys[i] = refs[i].Partner, refs[i].Key[:]

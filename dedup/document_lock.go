@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
@@ -27,7 +28,7 @@ func (l NumberLock) Compare(o NumberLock) int {
 //
 // A lock is taken by inserting a row and deleting it again. PostgreSQL makes a conflicting insert wait until the
 // transaction ends, by which time the row has been deleted.
-func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, imported func(i int)) {
+func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []lineage.Ref, imported func(i int)) {
 	slices.SortFunc(locks, NumberLock.Compare)
 	var partner, hash pgbulk.Column
 	for _, l := range slices.Compact(locks) {
@@ -54,7 +55,7 @@ func QueueNumberLocks(b *pgx.Batch, locks []NumberLock, probes []GuardRef, impor
 
 // QueueImported calls the "imported" callback with the index of each key in refs that was imported from a former
 // gateway. A key without a partner matches that of any partner.
-func QueueImported(b *pgx.Batch, refs []GuardRef, imported func(i int)) {
+func QueueImported(b *pgx.Batch, refs []lineage.Ref, imported func(i int)) {
 	if len(refs) > 0 {
 		partner, key := guardRefColumns(refs)
 		pgbulk.Queue(b, selectImported, partner, key).Query(places(imported))
@@ -74,7 +75,7 @@ const selectImported = `
 			where g.partner_id = k.partner_id collate "C" and g.document_key = k.document_key and g.imported
 			offset 0) end`
 
-func guardRefColumns(refs []GuardRef) (partner, key *pgbulk.Column) {
+func guardRefColumns(refs []lineage.Ref) (partner, key *pgbulk.Column) {
 	partner, key = &pgbulk.Column{}, &pgbulk.Column{}
 	for i := range refs {
 		partner.Text(refs[i].Partner)
@@ -96,7 +97,7 @@ func places(each func(i int)) func(pgx.Rows) error {
 }
 
 // QueueGuardRelease deletes document keys that this transaction has claimed with QueueGuards.
-func QueueGuardRelease(b *pgx.Batch, refs []GuardRef) {
+func QueueGuardRelease(b *pgx.Batch, refs []lineage.Ref) {
 	if len(refs) > 0 {
 		partner, key := guardRefColumns(refs)
 		pgbulk.Queue(b, `

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 )
 
@@ -238,7 +239,7 @@ func QueueKnown(b *pgx.Batch, keys []*Key, found func(i int, differs bool)) {
 
 // QueueImportedGuards inserts document keys from a former gateway. The keys must be sorted and distinct, and firstAt
 // must have one entry for each of them. The "inserted" callback is called for each key that did not already exist.
-func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, inserted func(GuardRef)) {
+func QueueImportedGuards(b *pgx.Batch, guards []*lineage.Lineage, firstAt []time.Time, inserted func(lineage.Ref)) {
 	for from := 0; from < len(guards); from += guardBatch {
 		var partner, key, purgeOn, at pgbulk.Column
 		for i := from; i < min(from+guardBatch, len(guards)); i++ {
@@ -257,7 +258,7 @@ func QueueImportedGuards(b *pgx.Batch, guards []*Guard, firstAt []time.Time, ins
 }
 
 // QueueKnownGuards calls the "found" callback for each document key that exists.
-func QueueKnownGuards(b *pgx.Batch, guards []*Guard, found func(GuardRef)) {
+func QueueKnownGuards(b *pgx.Batch, guards []*lineage.Lineage, found func(lineage.Ref)) {
 	for from := 0; from < len(guards); from += guardBatch {
 		var partner, key pgbulk.Column
 		for _, g := range guards[from:min(from+guardBatch, len(guards))] {
@@ -272,9 +273,9 @@ func QueueKnownGuards(b *pgx.Batch, guards []*Guard, found func(GuardRef)) {
 	}
 }
 
-func guardRefs(each func(GuardRef)) func(rows pgx.Rows) error {
+func guardRefs(each func(lineage.Ref)) func(rows pgx.Rows) error {
 	return func(rows pgx.Rows) error {
-		var r GuardRef
+		var r lineage.Ref
 		var key []byte
 		_, err := pgx.ForEachRow(rows, []any{&r.Partner, &key}, func() error {
 			r.Key = [32]byte(key)

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/postgres/pgpartition"
 	"github.com/edigw/edigw/internal/store/expiry"
 )
@@ -219,7 +220,7 @@ func add(has map[string]map[string]pgpartition.Has, kind string, rows pgx.Rows, 
 
 // DueGuard is a document key whose purge date has passed.
 type DueGuard struct {
-	GuardRef
+	lineage.Ref
 	First time.Time
 	Bytes int64
 	Legal bool        // its interchange is under legal hold
@@ -260,7 +261,7 @@ func (g *DueGuard) scan(row interface{ Scan(...any) error }) error {
 }
 
 // Key32 returns the bytes of the document key. The slice shares memory with g.
-func (g *DueGuard) Key32() []byte { return g.GuardRef.Key[:] }
+func (g *DueGuard) Key32() []byte { return g.Ref.Key[:] }
 
 // TakeGuards locks and returns document keys that are due for purging, skipping locked rows. Like TakeDue, it reads
 // them in a second statement. An imported key is never due; see ExpireImportedNumbers.
@@ -335,7 +336,7 @@ func ShortenGuards(ctx context.Context, tx pgx.Tx, partner string, period time.D
 }
 
 // DeleteGuards deletes locked document keys.
-func DeleteGuards(ctx context.Context, tx pgx.Tx, refs []GuardRef) error {
+func DeleteGuards(ctx context.Context, tx pgx.Tx, refs []lineage.Ref) error {
 	partners, keys := splitGuards(refs)
 	if _, err := tx.Exec(ctx, `
 		delete from document_key g using unnest($1::text[], $2::bytea[]) as k (partner_id, document_key)
@@ -346,7 +347,7 @@ func DeleteGuards(ctx context.Context, tx pgx.Tx, refs []GuardRef) error {
 }
 
 // GuardsOn sets the purge dates of locked document keys.
-func GuardsOn(ctx context.Context, tx pgx.Tx, refs []GuardRef, days []time.Time) error {
+func GuardsOn(ctx context.Context, tx pgx.Tx, refs []lineage.Ref, days []time.Time) error {
 	if len(refs) == 0 {
 		return nil
 	}

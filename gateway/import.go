@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/partners"
@@ -116,16 +117,16 @@ type importBatch struct {
 
 	keys    []*dedup.Key              // distinct and sorted
 	byRef   map[dedup.Ref]*pendingRow // the first row with each key
-	guards  []*dedup.Guard            // distinct and sorted
+	guards  []*lineage.Lineage        // distinct and sorted
 	firstAt []time.Time               // parallel to guards
-	byGuard map[dedup.GuardRef]*pendingRow
+	byGuard map[lineage.Ref]*pendingRow
 }
 
 // read parses the rows and collects the keys to claim.
 func (c *importBatch) read(x rowReader, rows ImportRows) {
-	c.byRef, c.byGuard = map[dedup.Ref]*pendingRow{}, map[dedup.GuardRef]*pendingRow{}
+	c.byRef, c.byGuard = map[dedup.Ref]*pendingRow{}, map[lineage.Ref]*pendingRow{}
 	type guard struct {
-		*dedup.Guard
+		*lineage.Lineage
 		at time.Time
 	}
 	var guards []guard
@@ -165,19 +166,19 @@ func (c *importBatch) read(x rowReader, rows ImportRows) {
 			purge = doccheck.KeyPurgeDate(c.now, r.entry.window)
 		}
 		for n, g := range slices.Concat(r.entry.guards, r.entry.markers) {
-			ref := dedup.GuardRef{Partner: rows.Rows[i].Partner, Key: g}
+			ref := lineage.Ref{Partner: rows.Rows[i].Partner, Key: g}
 			if c.byGuard[ref] == nil {
 				if c.byGuard[ref] = r; n >= len(r.entry.guards) { // a new marker does not make the row count as added
 					c.byGuard[ref] = &pendingRow{}
 				}
-				guards = append(guards, guard{&dedup.Guard{GuardRef: ref, Imported: true, PurgeOn: purge}, r.entry.at})
+				guards = append(guards, guard{&lineage.Lineage{Ref: ref, Imported: true, PurgeOn: purge}, r.entry.at})
 			}
 		}
 	}
 	slices.SortFunc(c.keys, func(a, b *dedup.Key) int { return a.Compare(b.Ref) })
-	slices.SortFunc(guards, func(a, b guard) int { return a.GuardRef.Compare(b.GuardRef) })
+	slices.SortFunc(guards, func(a, b guard) int { return a.Ref.Compare(b.Ref) })
 	for _, g := range guards {
-		c.guards, c.firstAt = append(c.guards, g.Guard), append(c.firstAt, g.at)
+		c.guards, c.firstAt = append(c.guards, g.Lineage), append(c.firstAt, g.at)
 	}
 }
 
@@ -206,7 +207,7 @@ func (c *importBatch) write(ctx context.Context, tx pgx.Tx, dry bool) error {
 	if dry {
 		c.dropExistingDocumentKeys(&look)
 	} else if len(c.guards) > 0 {
-		dedup.QueueImportedGuards(&look, c.guards, c.firstAt, func(r dedup.GuardRef) { c.byGuard[r].result = rowAdded })
+		dedup.QueueImportedGuards(&look, c.guards, c.firstAt, func(r lineage.Ref) { c.byGuard[r].result = rowAdded })
 	}
 	if look.Len() > 0 {
 		if err := tx.SendBatch(ctx, &look).Close(); err != nil {
@@ -242,7 +243,7 @@ func (c *importBatch) compareStoredKeys(b *pgx.Batch) {
 // dropExistingDocumentKeys removes the document keys that already exist from c.byGuard.
 func (c *importBatch) dropExistingDocumentKeys(b *pgx.Batch) {
 	if len(c.guards) > 0 {
-		dedup.QueueKnownGuards(b, c.guards, func(r dedup.GuardRef) { delete(c.byGuard, r) })
+		dedup.QueueKnownGuards(b, c.guards, func(r lineage.Ref) { delete(c.byGuard, r) })
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/format/mapping"
 	"github.com/edigw/edigw/internal/inbound/admission"
@@ -36,7 +37,7 @@ type FileImport struct {
 	files        []rowResult
 	notes        []ImportNote
 	interchanges []importedInterchange
-	documentKeys []*dedup.Guard // not yet written
+	documentKeys []*lineage.Lineage // not yet written
 }
 
 // FileImportOptions describe a batch of files.

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/inbound/doccheck"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/partners"
@@ -144,8 +145,8 @@ func (x *FileImport) addDocumentKeys(ctx context.Context, owner *partners.Partne
 	}
 	purge := doccheck.KeyPurgeDate(x.now, owner.Retention.DedupWindow) // only earlier releases purge by this date
 	for _, key := range keys {
-		ref := dedup.GuardRef{Partner: owner.ID, Key: key}
-		x.documentKeys = append(x.documentKeys, &dedup.Guard{GuardRef: ref, Imported: true, PurgeOn: purge})
+		ref := lineage.Ref{Partner: owner.ID, Key: key}
+		x.documentKeys = append(x.documentKeys, &lineage.Lineage{Ref: ref, Imported: true, PurgeOn: purge})
 		if len(x.documentKeys) < maxPendingDocumentKeys {
 			continue
 		}
@@ -158,13 +159,13 @@ func (x *FileImport) addDocumentKeys(ctx context.Context, owner *partners.Partne
 
 // writeDocumentKeys inserts the pending document keys. Their retention starts now, so a wrong date cannot shorten it.
 func (x *FileImport) writeDocumentKeys(ctx context.Context, tx pgx.Tx) error {
-	slices.SortFunc(x.documentKeys, func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) })
-	guards := slices.CompactFunc(x.documentKeys, func(a, b *dedup.Guard) bool { return a.GuardRef == b.GuardRef })
+	slices.SortFunc(x.documentKeys, func(a, b *lineage.Lineage) int { return a.Compare(b.Ref) })
+	guards := slices.CompactFunc(x.documentKeys, func(a, b *lineage.Lineage) bool { return a.Ref == b.Ref })
 	x.documentKeys = nil
 	if len(guards) == 0 {
 		return nil
 	}
 	var b pgx.Batch
-	dedup.QueueImportedGuards(&b, guards, slices.Repeat([]time.Time{x.now}, len(guards)), func(dedup.GuardRef) {})
+	dedup.QueueImportedGuards(&b, guards, slices.Repeat([]time.Time{x.now}, len(guards)), func(lineage.Ref) {})
 	return tx.SendBatch(ctx, &b).Close()
 }

@@ -34,7 +34,7 @@ func (s *PartnerSpec) acceptedTypes() []string {
 	return slices.Compact(types)
 }
 
-// byClass returns the released fields of k by the name of their class.
+// byClass returns the fields of k by the name of their class.
 func (k *KnownDocument) byClass() map[string]*string {
 	return map[string]*string{msgtype.Invoice: &k.Invoice, msgtype.Despatch: &k.Despatch}
 }

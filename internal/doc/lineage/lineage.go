@@ -1,5 +1,5 @@
 // Package lineage holds the revisions that were posted under one document key. Package dedup stores a lineage as a row
-// of document_key, and releases these types through aliases.
+// of document_key.
 package lineage
 
 import (
@@ -23,12 +23,9 @@ func (r Ref) Compare(o Ref) int {
 	return cmp.Or(cmp.Compare(r.Partner, o.Partner), bytes.Compare(r.Key[:], o.Key[:]))
 }
 
-// GuardRef is the released name of the embedded field of [Lineage].
-type GuardRef = Ref
-
 // Lineage lists the documents posted under one key, with their content digests.
 type Lineage struct {
-	GuardRef
+	Ref
 	Contents  [][32]byte
 	Documents []uuid.UUID // parallel to Contents
 	MessageID string

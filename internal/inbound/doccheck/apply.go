@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
@@ -133,7 +133,7 @@ func (m *matcher) place(x *message, e *posting.Evidence, d *posting.Decision) {
 // documentKey chooses the key by which the ERP books a message that was posted to gd, and notes the keys of the
 // documents that it ends. The message gets the first of its keys that no separate document has, unless it can take over
 // a later one from a document that it ends.
-func (m *matcher) documentKey(x *message, gd *dedup.Guard, ends []Ending) uuid.UUID {
+func (m *matcher) documentKey(x *message, gd *lineage.Lineage, ends []Ending) uuid.UUID {
 	taken, inherited := map[uuid.UUID]bool{}, map[uuid.UUID]bool{}
 	effective := gd.Stands(slices.Index(gd.Documents, x.documentID()))
 	for _, c := range m.candidates[x.group] {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
@@ -69,8 +70,8 @@ func newCandidate(host Host, d *documents.Candidate) *candidate {
 
 // separateKey returns the stored key of a message whose own key lists only other documents, as when the vendors of a
 // hub are known only by name.
-func (x *message) separateKey() dedup.GuardRef {
-	return dedup.GuardRef{Partner: x.Owner.ID, Key: sha256.Sum256(slices.Concat(x.key[:], x.content[:]))}
+func (x *message) separateKey() lineage.Ref {
+	return lineage.Ref{Partner: x.Owner.ID, Key: sha256.Sum256(slices.Concat(x.key[:], x.content[:]))}
 }
 
 // load reads the candidates of the groups, then locks and reads their stored keys and those of the messages.
@@ -83,7 +84,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		partner string
 		group   int
 	}
-	var claimed []dedup.GuardRef
+	var claimed []lineage.Ref
 	var numbers []documents.NumberLookup
 	var groupOf []int                 // parallel to numbers
 	var shipments shipmentLookup[int] // by group
@@ -91,7 +92,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	var renumbered renumberedLookup
 	var held heldLookup
 	var ofListType []post
-	keys, probes := map[dedup.GuardRef]bool{}, map[dedup.GuardRef]bool{}
+	keys, probes := map[lineage.Ref]bool{}, map[lineage.Ref]bool{}
 	asked, own := map[groupNumber]bool{}, map[groupPartner]bool{}
 	err := m.eachMessage(func(x *message) error {
 		group := m.groups[x.group]
@@ -119,7 +120,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 			keys[cited] = true
 		}
 		if former, differs := x.profile.FormerKey(); differs {
-			keys[dedup.GuardRef{Partner: x.Owner.ID, Key: former}] = true
+			keys[lineage.Ref{Partner: x.Owner.ID, Key: former}] = true
 		}
 		links := x.soughtLinks(m.Check)
 		if links != nil && len(m.messages(x.group)) == 1 {
@@ -138,7 +139,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 		as := x.importedAs()
 		for partner := range x.partners {
 			for _, key := range slices.Concat(as.BySender, as.Probable, x.fileProbes()) {
-				probes[dedup.GuardRef{Partner: partner, Key: key}] = true
+				probes[lineage.Ref{Partner: partner, Key: key}] = true
 			}
 		}
 		for _, key := range x.issuerProbes() {
@@ -161,7 +162,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 			// See model.Profile.FormerKey for the undated key.
 			c.keys = [...][32]byte{rebuiltKey(d), profile.Key(), profile.UndatedKey(), d.Lineage}
 			for _, key := range c.keys {
-				keys[dedup.GuardRef{Partner: d.Partner, Key: key}] = true
+				keys[lineage.Ref{Partner: d.Partner, Key: key}] = true
 			}
 		}
 	}
@@ -197,7 +198,7 @@ func (m *matcher) load(ctx context.Context, s *pgtx.Tx) error {
 	if err := m.findPossibleOriginals(ctx, s, addStored); err != nil {
 		return err
 	}
-	refs := slices.SortedFunc(maps.Keys(keys), dedup.GuardRef.Compare)
+	refs := slices.SortedFunc(maps.Keys(keys), lineage.Ref.Compare)
 	dedup.QueueGuardLock(s.Batch, refs)
 	dedup.QueueGuardRead(s.Batch, refs, m.guards)
 	if err := s.Flush(ctx); err != nil {
@@ -234,7 +235,7 @@ func (m *matcher) inOrganisation(partner string) bool {
 // linkCandidates gives the partner's own candidates their keys, and sorts all candidates from oldest to newest.
 func (m *matcher) linkCandidates() {
 	type entry struct {
-		guard   *dedup.Guard
+		guard   *lineage.Lineage
 		content [32]byte
 	}
 	listed := map[uuid.UUID]entry{}
@@ -293,8 +294,8 @@ func want(wanted map[string]map[uuid.UUID][]*candidate, c *candidate) {
 }
 
 // queueEnds reads which documents of the keys are void, into Guard.Ends.
-func queueEnds(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
-	of := map[uuid.UUID]*dedup.Guard{}
+func queueEnds(b *pgx.Batch, guards map[lineage.Ref]*lineage.Lineage) {
+	of := map[uuid.UUID]*lineage.Lineage{}
 	var partners []string
 	var ids []uuid.UUID
 	for _, gd := range guards {
@@ -308,7 +309,7 @@ func queueEnds(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
 	}
 	documents.QueueEnded(b, partners, ids, func(d documents.Ended) {
 		gd := of[d.ID]
-		end := dedup.End{Superseded: d.Superseded, Cancelled: d.CancelledBy != nil, Cancellation: d.Cancellation, Stamp: d.Stamp}
+		end := lineage.End{Superseded: d.Superseded, Cancelled: d.CancelledBy != nil, Cancellation: d.Cancellation, Stamp: d.Stamp}
 		end.Decided = end.Cancelled && !slices.Contains(gd.Documents, *d.CancelledBy)
 		gd.Over(d.ID, end)
 	})

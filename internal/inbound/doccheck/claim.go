@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/checks"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -205,10 +206,10 @@ type keyClaims struct {
 	locks    []dedup.NumberLock
 	issuers  []dedup.IssuerLock
 	seen     map[dedup.NumberLock]*numberGroup
-	guards   []*dedup.Guard
-	byKey    map[dedup.GuardRef]*numberGroup
-	former   []*dedup.Guard // keys as earlier releases computed them, also in byKey
-	probes   []dedup.GuardRef
+	guards   []*lineage.Lineage
+	byKey    map[lineage.Ref]*numberGroup
+	former   []*lineage.Lineage // keys as earlier releases computed them, also in byKey
+	probes   []lineage.Ref
 	probeOf  []*numberGroup // parallel to probes
 	numbers  []documents.NumberLookup
 	postOf   []claimedPost // parallel to numbers
@@ -228,7 +229,7 @@ type claimedPost struct {
 // add adds groups from up to to of the check.
 func (c *keyClaims) add(ck *Check, from, to int) error {
 	if c.seen == nil {
-		c.seen, c.byKey = map[dedup.NumberLock]*numberGroup{}, map[dedup.GuardRef]*numberGroup{}
+		c.seen, c.byKey = map[dedup.NumberLock]*numberGroup{}, map[lineage.Ref]*numberGroup{}
 		c.lockedBy = map[dedup.NumberLock]*Interchange{}
 	}
 	for i := from; i < to; i++ {
@@ -285,7 +286,7 @@ func (c *keyClaims) lock(x *message, group *numberGroup) (shared bool) {
 func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	gd := ck.newGuard(x.post, x.key)
 	gd.Contents, gd.Documents, gd.Stamp = [][32]byte{x.content}, []uuid.UUID{x.documentID()}, x.stamp()
-	c.guards, c.byKey[gd.GuardRef] = append(c.guards, gd), group
+	c.guards, c.byKey[gd.Ref] = append(c.guards, gd), group
 	// A waived message must never be posted, and the recorded decision about a released one must be replaced.
 	group.related = x.Messages.Waived(x.i) || ck.Ruling.releases() || x.sampled || x.facts.MayBeVoid
 	c.shipments.add(claimedPost{x, group}, x)
@@ -300,12 +301,12 @@ func (c *keyClaims) claim(ck *Check, x *message, group *numberGroup) {
 	}
 	if key, differs := x.profile.FormerKey(); differs {
 		former := ck.newGuard(x.post, key)
-		c.former, c.byKey[former.GuardRef] = append(c.former, former), group
+		c.former, c.byKey[former.Ref] = append(c.former, former), group
 	}
 	probes := x.importProbes()
 	for partner := range x.partners {
 		for _, key := range probes {
-			c.probes, c.probeOf = append(c.probes, dedup.GuardRef{Partner: partner, Key: key}), append(c.probeOf, group)
+			c.probes, c.probeOf = append(c.probes, lineage.Ref{Partner: partner, Key: key}), append(c.probeOf, group)
 		}
 	}
 	for _, key := range x.issuerProbes() {
@@ -323,9 +324,9 @@ func (c *keyClaims) queue(b *pgx.Batch) {
 		return
 	}
 	dedup.QueueNumberLocks(b, c.locks, c.probes, func(i int) { c.probeOf[i].imported = true })
-	slices.SortFunc(c.guards, func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) })
-	dedup.QueueGuards(b, c.guards, func(r dedup.GuardRef) { c.byKey[r].claimed = true })
-	dedup.QueueKnownGuards(b, c.former, func(r dedup.GuardRef) { c.byKey[r].related = true })
+	slices.SortFunc(c.guards, func(a, b *lineage.Lineage) int { return a.Compare(b.Ref) })
+	dedup.QueueGuards(b, c.guards, func(r lineage.Ref) { c.byKey[r].claimed = true })
+	dedup.QueueKnownGuards(b, c.former, func(r lineage.Ref) { c.byKey[r].related = true })
 	// Without statistics, the estimates of these lookups grow with the table. The planner would then replan every
 	// execution, and collect all invoices with a fingerprint in order to return one. The issuers' locks share the statement.
 	slices.Sort(c.issuers)
@@ -365,8 +366,8 @@ func mayRelate(host Host, x *message, c *candidate) bool {
 }
 
 // newGuard returns an empty document key of the message's partner.
-func (ck *Check) newGuard(p post, key [32]byte) *dedup.Guard {
+func (ck *Check) newGuard(p post, key [32]byte) *lineage.Lineage {
 	owner := p.Owner
-	return &dedup.Guard{GuardRef: dedup.GuardRef{Partner: owner.ID, Key: key}, MessageID: p.MessageID,
+	return &lineage.Lineage{Ref: lineage.Ref{Partner: owner.ID, Key: key}, MessageID: p.MessageID,
 		PurgeOn: KeyPurgeDate(ck.Now, owner.Retention.DedupWindow)}
 }

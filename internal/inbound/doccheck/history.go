@@ -9,6 +9,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgbulk"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
@@ -206,7 +207,7 @@ func (m *matcher) withHeld(h identity.History, x *message, c *candidate) identit
 }
 
 // repeatsVoid reports whether the message has the content of a document in known that is no longer in force.
-func (x *message) repeatsVoid(known *dedup.Guard) bool {
+func (x *message) repeatsVoid(known *lineage.Lineage) bool {
 	if known == nil {
 		return false
 	}

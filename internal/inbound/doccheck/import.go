@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 )
@@ -64,14 +64,14 @@ func (x *message) isIssuedByPartner() (found bool) {
 func (x *message) hasUnreadIssuer() bool { return x.class().Name == msgtype.Generic }
 
 // besideImport returns the stored key that lists the documents whose own key is that of an imported number.
-func (x *message) besideImport() dedup.GuardRef {
-	return dedup.GuardRef{Partner: x.Owner.ID, Key: sha256.Sum256(append([]byte("beside import"), x.key[:]...))}
+func (x *message) besideImport() lineage.Ref {
+	return lineage.Ref{Partner: x.Owner.ID, Key: sha256.Sum256(append([]byte("beside import"), x.key[:]...))}
 }
 
 // setImportsAside replaces each message's own key by besideImport if it is an imported number's. As a lineage, that key
 // would absorb every document of its issuer, number and year.
 func (m *matcher) setImportsAside() error {
-	if !slices.ContainsFunc(slices.Collect(maps.Values(m.guards)), func(gd *dedup.Guard) bool { return gd.Imported }) {
+	if !slices.ContainsFunc(slices.Collect(maps.Values(m.guards)), func(gd *lineage.Lineage) bool { return gd.Imported }) {
 		return nil
 	}
 	return m.eachMessage(func(x *message) error {
@@ -166,7 +166,7 @@ func (m *matcher) wasImported(x *message) (found posting.Import) {
 	// Rule correction-of-imported holds the correction of an invoice. That of any other class would be absorbed.
 	mayBeAbsorbed := !x.revises() || x.class().Payable
 	for partner := range x.partners {
-		has := func(key [32]byte) bool { return m.imported[dedup.GuardRef{Partner: partner, Key: key}] }
+		has := func(key [32]byte) bool { return m.imported[lineage.Ref{Partner: partner, Key: key}] }
 		if mayBeAbsorbed && slices.ContainsFunc(dated, has) || x.repeatsImportedFile(has) {
 			return posting.CertainlyImported
 		}

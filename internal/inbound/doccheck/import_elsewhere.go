@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
@@ -31,7 +32,7 @@ func isPlaceholder(id string) bool {
 }
 
 // ofAnyPartner returns the probe with which dedup.QueueImported searches all partners for a key.
-func ofAnyPartner(key [32]byte) dedup.GuardRef { return dedup.GuardRef{Key: key} }
+func ofAnyPartner(key [32]byte) lineage.Ref { return lineage.Ref{Key: key} }
 
 // loadImporters sets m.importers. It sends no statement unless one of the issuerProbes was found.
 func (m *matcher) loadImporters(ctx context.Context, q pgrows.Querier) (err error) {

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/lineage"
 )
 
 // importsPerBatch bounds the messages whose imported keys are read at once.
@@ -18,7 +19,7 @@ const importsPerBatch = 1000
 func AllImported(ctx context.Context, db Batcher, r *Interchange, indexes []int) (bool, error) {
 	for chunk := range slices.Chunk(indexes, importsPerBatch) {
 		var messages []*message
-		var probes []dedup.GuardRef
+		var probes []lineage.Ref
 		for _, i := range chunk {
 			x, err := post{r, i}.message()
 			if err != nil || !x.facts.Numbered() || x.revises() {
@@ -28,11 +29,11 @@ func AllImported(ctx context.Context, db Batcher, r *Interchange, indexes []int)
 			as := x.importedAs()
 			for partner := range x.partners {
 				for _, key := range slices.Concat(as.BySender, x.fileProbes(), [][32]byte{as.AnyIssuer, x.key, x.profile.Key()}) {
-					probes = append(probes, dedup.GuardRef{Partner: partner, Key: key})
+					probes = append(probes, lineage.Ref{Partner: partner, Key: key})
 				}
 			}
 		}
-		imported := map[dedup.GuardRef]bool{}
+		imported := map[lineage.Ref]bool{}
 		var b pgx.Batch
 		dedup.QueueImported(&b, probes, func(i int) { imported[probes[i]] = true })
 		if err := db.SendBatch(ctx, &b).Close(); err != nil {
@@ -46,10 +47,10 @@ func AllImported(ctx context.Context, db Batcher, r *Interchange, indexes []int)
 }
 
 // isAmong reports whether the imported keys include the message's number or content.
-func (x *message) isAmong(imported map[dedup.GuardRef]bool) bool {
+func (x *message) isAmong(imported map[lineage.Ref]bool) bool {
 	as := x.importedAs()
 	for partner := range x.partners {
-		has := func(key [32]byte) bool { return imported[dedup.GuardRef{Partner: partner, Key: key}] }
+		has := func(key [32]byte) bool { return imported[lineage.Ref{Partner: partner, Key: key}] }
 		if x.hasListedNumber(as, has) || x.repeatsImportedFile(has) {
 			return true
 		}

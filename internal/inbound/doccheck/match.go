@@ -13,6 +13,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/checks"
 	"github.com/edigw/edigw/internal/doc/difference"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/doc/shipment"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
@@ -28,10 +29,10 @@ type matcher struct {
 	narrowed   map[int]*narrowedGroup
 	index      *groupIndex           // see candidatesOf
 	crowded    map[shipment.Key]bool // see partlyCompared
-	guards     map[dedup.GuardRef]*dedup.Guard
-	imported   map[dedup.GuardRef]bool
+	guards     map[lineage.Ref]*lineage.Lineage
+	imported   map[lineage.Ref]bool
 	importers  map[[32]byte][]string    // the partners for which issuerProbes were imported
-	added      []*dedup.Guard           // keys that have no row yet
+	added      []*lineage.Lineage       // keys that have no row yet
 	records    []dedup.DocumentDecision // not yet queued
 
 	repeatsLast map[postRef]bool         // see loadSeries
@@ -65,7 +66,7 @@ func (ck *Check) match(ctx context.Context, tx *pgtx.Tx, originals Originals, fr
 	}
 	ck.correctionsFirst(batch)
 	m := &matcher{Check: ck, batch: batch, candidates: map[int][]*candidate{}, narrowed: map[int]*narrowedGroup{},
-		guards: map[dedup.GuardRef]*dedup.Guard{}, imported: map[dedup.GuardRef]bool{}, renumbered: map[postRef]*posting.Ref{},
+		guards: map[lineage.Ref]*lineage.Lineage{}, imported: map[lineage.Ref]bool{}, renumbered: map[postRef]*posting.Ref{},
 		history: newHistory(), followed: map[postRef][]string{}, unsure: map[postRef]bool{}}
 	if err := m.load(ctx, tx); err != nil {
 		return err
@@ -227,7 +228,7 @@ func (m *matcher) compareAll(ctx context.Context, tx *pgtx.Tx, x *message) (list
 }
 
 // guardAt returns the stored key, which is empty if it has no row.
-func (m *matcher) guardAt(x *message, ref dedup.GuardRef) *dedup.Guard {
+func (m *matcher) guardAt(x *message, ref lineage.Ref) *lineage.Lineage {
 	gd := m.guards[ref]
 	if gd == nil {
 		gd = m.newGuard(x.post, ref.Key)
@@ -238,10 +239,10 @@ func (m *matcher) guardAt(x *message, ref dedup.GuardRef) *dedup.Guard {
 
 // withSameContent returns the key under which the message's content was posted or imported, or nil. The content digest
 // does not depend on the mapping, so this recognises a document whose key has changed with the mapping rules.
-func (m *matcher) withSameContent(x *message) *dedup.Guard {
-	refs := []dedup.GuardRef{x.ownRef(), x.separateKey()} // the document itself may have been purged
+func (m *matcher) withSameContent(x *message) *lineage.Lineage {
+	refs := []lineage.Ref{x.ownRef(), x.separateKey()} // the document itself may have been purged
 	if former, differs := x.profile.FormerKey(); differs {
-		refs = append(refs, dedup.GuardRef{Partner: x.Owner.ID, Key: former})
+		refs = append(refs, lineage.Ref{Partner: x.Owner.ID, Key: former})
 	}
 	for i, ref := range refs {
 		if gd := m.guards[ref]; gd != nil && (gd.Imported && i == 0 || slices.Contains(gd.Contents, x.content)) {
@@ -264,16 +265,16 @@ func (m *matcher) save(ctx context.Context, s *pgtx.Tx) error {
 	if err := m.readOldKeys(ctx, s); err != nil {
 		return err
 	}
-	added := slices.DeleteFunc(m.added, func(gd *dedup.Guard) bool {
+	added := slices.DeleteFunc(m.added, func(gd *lineage.Lineage) bool {
 		if len(gd.Documents) <= 1 { // the insert writes all there is to write
-			delete(m.guards, gd.GuardRef)
+			delete(m.guards, gd.Ref)
 		}
 		return len(gd.Documents) == 0
 	})
-	byKey := func(a, b *dedup.Guard) int { return a.Compare(b.GuardRef) }
+	byKey := func(a, b *lineage.Lineage) int { return a.Compare(b.Ref) }
 	slices.SortFunc(added, byKey)
 	inserted := 0
-	dedup.QueueGuards(s.Batch, added, func(dedup.GuardRef) { inserted++ })
+	dedup.QueueGuards(s.Batch, added, func(lineage.Ref) { inserted++ })
 	dedup.QueueGuardChanges(s.Batch, slices.SortedFunc(maps.Values(m.guards), byKey))
 	if len(added) == 0 && len(m.groups) <= numbersPerBatch {
 		return nil

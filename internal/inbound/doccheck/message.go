@@ -5,9 +5,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/partners"
@@ -84,8 +84,8 @@ func (p post) message() (x *message, err error) {
 
 func (ck *Check) message(ref postRef) (*message, error) { return ck.post(ref).message() }
 
-func (x *message) ownRef() dedup.GuardRef {
-	return dedup.GuardRef{Partner: x.Owner.ID, Key: x.key}
+func (x *message) ownRef() lineage.Ref {
+	return lineage.Ref{Partner: x.Owner.ID, Key: x.key}
 }
 
 // subject returns the message as package posting sees it.

@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/partners"
@@ -32,7 +33,7 @@ type heldCopy struct {
 	owner   *partners.Partner
 	facts   *identity.Facts
 	owed    model.Money
-	key     dedup.GuardRef
+	key     lineage.Ref
 	markers [][32]byte // see Origin.FileKeys
 	known   bool
 }
@@ -40,7 +41,7 @@ type heldCopy struct {
 // Add takes document d, which was mapped from message i of an interchange.
 func (c *OnlyCopies) Add(ctx context.Context, o Origin, i int, b *edi.Body, d *model.Document) error {
 	held := heldCopy{owner: o.Owner, facts: identity.Summarise(d), owed: model.Money{Currency: d.Currency, Amount: d.Owed()},
-		key: dedup.GuardRef{Partner: o.Owner.ID, Key: d.GuardKey()}}
+		key: lineage.Ref{Partner: o.Owner.ID, Key: d.GuardKey()}}
 	held.facts.Sender, held.facts.Sent = o.Envelope.Sender.ID, sentOn(held.facts.Format, model.Stamp(o.Envelope, i), o.Received)
 	held.markers, _ = o.FileKeys(i, b, d)
 	c.pending = append(c.pending, held)
@@ -56,7 +57,7 @@ func (c *OnlyCopies) Flush(ctx context.Context) error {
 		return nil
 	}
 	var numbers []string
-	var keys, probes []dedup.GuardRef
+	var keys, probes []lineage.Ref
 	var byNumber, byProbe []*heldCopy
 	for i := range c.pending {
 		held := &c.pending[i]
@@ -68,11 +69,11 @@ func (c *OnlyCopies) Flush(ctx context.Context) error {
 			numbers, byNumber = append(numbers, number), append(byNumber, held)
 		}
 		for _, marker := range held.markers {
-			probes, byProbe = append(probes, dedup.GuardRef{Partner: held.owner.ID, Key: marker}), append(byProbe, held)
+			probes, byProbe = append(probes, lineage.Ref{Partner: held.owner.ID, Key: marker}), append(byProbe, held)
 		}
 	}
-	slices.SortFunc(keys, dedup.GuardRef.Compare)
-	guards := map[dedup.GuardRef]*dedup.Guard{}
+	slices.SortFunc(keys, lineage.Ref.Compare)
+	guards := map[lineage.Ref]*lineage.Lineage{}
 	var b pgx.Batch
 	dedup.QueueGuardRead(&b, slices.Compact(keys), guards)
 	dedup.QueueImported(&b, probes, func(i int) { byProbe[i].known = true })

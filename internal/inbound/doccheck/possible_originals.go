@@ -11,6 +11,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
@@ -32,7 +33,7 @@ func (x *message) lookups(links []int32) []documents.NumberLookup {
 }
 
 // citedKeys returns the stored keys that the originals of a correction would have, if they are of its year or the one before.
-func (x *message) citedKeys() (keys []dedup.GuardRef) {
+func (x *message) citedKeys() (keys []lineage.Ref) {
 	const commercialInvoice = "380"
 	original := x.profile
 	if model.IsCorrectedInvoice(original.TypeCode) {
@@ -44,14 +45,14 @@ func (x *message) citedKeys() (keys []dedup.GuardRef) {
 	}
 	for _, original.Number = range x.facts.Citations() {
 		for _, original.IssueDate = range dates {
-			keys = append(keys, dedup.GuardRef{Partner: x.Owner.ID, Key: original.Key()})
+			keys = append(keys, lineage.Ref{Partner: x.Owner.ID, Key: original.Key()})
 		}
 	}
 	return keys
 }
 
 // purgedOriginal returns the stored key of a document that the message cites, if the key has outlasted its documents.
-func (m *matcher) purgedOriginal(x *message) *dedup.Guard {
+func (m *matcher) purgedOriginal(x *message) *lineage.Lineage {
 	for _, ref := range x.citedKeys() {
 		gd := m.guards[ref]
 		listed := func(c *candidate) bool { return c.Lineage == gd }

@@ -4,13 +4,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/lineage"
 )
 
 // queuePurgedVersions marks the earlier versions that have been purged as replaced. Each version expires on its own, so a
 // key can outlive the rows that record which of its documents have ended. Only the last one may then still be live.
-func queuePurgedVersions(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
-	of := map[uuid.UUID]*dedup.Guard{}
+func queuePurgedVersions(b *pgx.Batch, guards map[lineage.Ref]*lineage.Lineage) {
+	of := map[uuid.UUID]*lineage.Lineage{}
 	var partners []string
 	var ids []uuid.UUID
 	for _, gd := range guards {
@@ -30,7 +30,7 @@ func queuePurgedVersions(b *pgx.Batch, guards map[dedup.GuardRef]*dedup.Guard) {
 	).Query(func(rows pgx.Rows) error {
 		var id uuid.UUID
 		_, err := pgx.ForEachRow(rows, []any{&id}, func() error {
-			of[id].Over(id, dedup.End{Superseded: true})
+			of[id].Over(id, lineage.End{Superseded: true})
 			return nil
 		})
 		return err

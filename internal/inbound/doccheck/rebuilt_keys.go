@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
@@ -32,7 +32,7 @@ func unknownContent(document uuid.UUID) [32]byte { return sha256.Sum256(document
 // rebuildKeys adds the partner's own candidates that no key lists to their rebuilt keys. It then gives each candidate of
 // unknown content the digest of a message that repeats it.
 func (m *matcher) rebuildKeys() error {
-	keyOf := map[uuid.UUID]*dedup.Guard{}
+	keyOf := map[uuid.UUID]*lineage.Lineage{}
 	hasContent := map[uuid.UUID]bool{}
 	for _, gd := range m.guards {
 		for i, id := range gd.Documents {
@@ -68,11 +68,11 @@ func (m *matcher) rebuildKeys() error {
 }
 
 // relist adds c to its rebuilt key, in which the newest revision comes last, and returns that key.
-func (m *matcher) relist(c *candidate) *dedup.Guard {
-	ref := dedup.GuardRef{Partner: c.Partner, Key: c.keys[0]}
+func (m *matcher) relist(c *candidate) *lineage.Lineage {
+	ref := lineage.Ref{Partner: c.Partner, Key: c.keys[0]}
 	gd := m.guards[ref]
 	if gd == nil {
-		gd = &dedup.Guard{GuardRef: ref, MessageID: c.messageID, PurgeOn: m.Now} // the next purge gives it its date
+		gd = &lineage.Lineage{Ref: ref, MessageID: c.messageID, PurgeOn: m.Now} // the next purge gives it its date
 		m.guards[ref] = gd
 		m.added = append(m.added, gd)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -27,9 +28,9 @@ type Batcher interface {
 // FindRepeats marks each message that its own key absorbs, and each whose content may be known under another key or
 // digest because the reading rules have changed. It takes no locks, so only Check.Decide can confirm the result.
 func FindRepeats(ctx context.Context, db Batcher, host Host, list []Rejected) error {
-	messages, refs := make([]*message, len(list)), make([]dedup.GuardRef, len(list))
+	messages, refs := make([]*message, len(list)), make([]lineage.Ref, len(list))
 	var numbers []string
-	var probes []dedup.GuardRef
+	var probes []lineage.Ref
 	var numberOf, probeOf []int // indexes into list
 	for k, w := range list {
 		x, err := post{w.Interchange, w.Index}.message()
@@ -44,13 +45,13 @@ func FindRepeats(ctx context.Context, db Batcher, host Host, list []Rejected) er
 		}
 		for partner := range x.partners {
 			for _, key := range x.importProbes() {
-				probes, probeOf = append(probes, dedup.GuardRef{Partner: partner, Key: key}), append(probeOf, k)
+				probes, probeOf = append(probes, lineage.Ref{Partner: partner, Key: key}), append(probeOf, k)
 			}
 		}
 	}
-	guards := map[dedup.GuardRef]*dedup.Guard{}
+	guards := map[lineage.Ref]*lineage.Lineage{}
 	var b pgx.Batch
-	dedup.QueueGuardRead(&b, slices.Compact(slices.SortedFunc(slices.Values(refs), dedup.GuardRef.Compare)), guards)
+	dedup.QueueGuardRead(&b, slices.Compact(slices.SortedFunc(slices.Values(refs), lineage.Ref.Compare)), guards)
 	dedup.QueueImported(&b, probes, func(i int) { list[probeOf[i]].Repeats = true })
 	documents.QueueCandidates(&b, numbers, func(i int, d *documents.Candidate) {
 		x := messages[numberOf[i]]

@@ -12,6 +12,7 @@ import (
 
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgpartition"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -156,7 +157,7 @@ func (u *Ruling) touchMatches(e *posting.Evidence, d *posting.Decision) {
 }
 
 // touch records the state of gd. The text is stored with a proposal, so its format must not change.
-func (u *Ruling) touch(gd *dedup.Guard) {
+func (u *Ruling) touch(gd *lineage.Lineage) {
 	words := fmt.Sprintf("%x %x %v", gd.Key, gd.Contents, gd.Imported)
 	for i, d := range gd.Documents {
 		if !gd.Stands(i) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi/msgtype"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -91,7 +91,7 @@ func (m *matcher) loadSeries(ctx context.Context, s *pgtx.Tx) error {
 }
 
 // lastWithContent returns the latest document with the given content under the keys, which may be nil.
-func lastWithContent(content [32]byte, keys ...*dedup.Guard) (last uuid.UUID) {
+func lastWithContent(content [32]byte, keys ...*lineage.Lineage) (last uuid.UUID) {
 	for _, gd := range keys {
 		if gd == nil {
 			continue
@@ -106,7 +106,7 @@ func lastWithContent(content [32]byte, keys ...*dedup.Guard) (last uuid.UUID) {
 }
 
 // interrupted returns posting.Evidence.Interrupted for a message whose content is under the key known.
-func (m *matcher) interrupted(x *message, known *dedup.Guard) (bool, error) {
+func (m *matcher) interrupted(x *message, known *lineage.Lineage) (bool, error) {
 	listedNumber := known != nil && known.Imported && x.facts.Numbered() // it stands for any content
 	if known == nil || listedNumber || !posting.InSeries(x.facts) {
 		return false, nil
@@ -122,7 +122,7 @@ func (m *matcher) interrupted(x *message, known *dedup.Guard) (bool, error) {
 
 // keysTakenInSeries returns the number of document keys that earlier documents with the content of x may have. Such
 // documents are no candidates if they have no number.
-func keysTakenInSeries(x *message, gd *dedup.Guard) int {
+func keysTakenInSeries(x *message, gd *lineage.Lineage) int {
 	for i, id := range gd.Documents {
 		if !x.facts.Numbered() && id != x.documentID() && gd.Stands(i) {
 			return len(gd.Documents) - 1

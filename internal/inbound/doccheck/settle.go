@@ -5,7 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/doc/posting"
 	"github.com/edigw/edigw/internal/inbound/recheck"
 )
@@ -63,7 +63,7 @@ func (ck *Check) SettlesDrift() bool {
 func (m *matcher) queueRechecks(b *pgx.Batch) {
 	var related recheck.Documents
 	for _, group := range m.batch {
-		extended := map[*dedup.Guard]bool{}
+		extended := map[*lineage.Lineage]bool{}
 		for _, c := range m.candidates[group] {
 			extended[c.Lineage] = extended[c.Lineage] || c.Uncommitted
 		}

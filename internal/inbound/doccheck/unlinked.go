@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/postgres/pgtx"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -110,7 +110,7 @@ func (m *matcher) completeLineages(ctx context.Context, tx *pgtx.Tx, add addCand
 		missing := map[uuid.UUID]bool{}
 		note := func(partner string, keys ...[32]byte) {
 			for _, key := range keys {
-				if gd := m.guards[dedup.GuardRef{Partner: partner, Key: key}]; gd != nil {
+				if gd := m.guards[lineage.Ref{Partner: partner, Key: key}]; gd != nil {
 					for _, id := range gd.Documents {
 						missing[id] = true
 					}

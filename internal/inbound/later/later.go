@@ -29,7 +29,7 @@ type Subject struct {
 	Variant [32]byte
 
 	Originals  []uuid.UUID // stored documents; their other revisions are found too
-	StoredKeys [][]byte    // of the messages of a document alert; see dedup.GuardRef
+	StoredKeys [][]byte    // of the messages of a document alert; see lineage.Ref
 	Test       bool
 
 	classes, numbers, issuers []string // of the held documents

@@ -171,7 +171,7 @@ func (r *run) previewStoredKeys(ctx context.Context, tx pgx.Tx, changed []string
 		}
 		for i := range list {
 			g := &list[i]
-			reason, _ := r.rules.keepStoredKey(g, reviewed[g.GuardRef], byDocuments[g.GuardRef], func(d *dedup.Due) bool {
+			reason, _ := r.rules.keepStoredKey(g, reviewed[g.Ref], byDocuments[g.Ref], func(d *dedup.Due) bool {
 				if !r.rules.keyExpired(d.PurgeOn) && !slices.Contains(changed, d.Partner) {
 					return false // not due yet
 				}

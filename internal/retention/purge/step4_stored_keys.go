@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/dedup"
+	"github.com/edigw/edigw/internal/doc/lineage"
 	"github.com/edigw/edigw/internal/postgres/pgpartition"
 	"github.com/edigw/edigw/internal/store/documents"
 )
@@ -27,20 +28,20 @@ func (r *run) purgeStoredKeys(ctx context.Context) error {
 		if err != nil {
 			return false, err
 		}
-		var expired, keep []dedup.GuardRef
+		var expired, keep []lineage.Ref
 		var days []time.Time
 		for i := range list {
 			g := &list[i]
 			// Step 2 has run, so a deduplication key that still exists is being kept.
-			reason, recheck := r.rules.keepStoredKey(g, reviewed[g.GuardRef], byDocuments[g.GuardRef],
+			reason, recheck := r.rules.keepStoredKey(g, reviewed[g.Ref], byDocuments[g.Ref],
 				func(*dedup.Due) bool { return false })
 			if reason == "" {
-				expired = append(expired, g.GuardRef)
+				expired = append(expired, g.Ref)
 				t.add(g.Partner, "guards", "", pgpartition.Has{Rows: 1, Bytes: g.Bytes})
 				continue
 			}
 			t.add(g.Partner, "guards", reason, pgpartition.Has{Rows: 1})
-			keep, days = append(keep, g.GuardRef), append(days, recheck)
+			keep, days = append(keep, g.Ref), append(days, recheck)
 		}
 		if err := dedup.GuardsOn(ctx, tx, keep, days); err != nil {
 			return false, err
@@ -55,12 +56,12 @@ var never = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // keptByDocuments returns, for each stored key with a document that outlasts this run, why and until when the last of its
 // documents is kept.
-func (r *run) keptByDocuments(ctx context.Context, q pgpartition.Querier, list []dedup.DueGuard) (map[dedup.GuardRef]keeping, error) {
-	keyOf := map[uuid.UUID]dedup.GuardRef{}
+func (r *run) keptByDocuments(ctx context.Context, q pgpartition.Querier, list []dedup.DueGuard) (map[lineage.Ref]keeping, error) {
+	keyOf := map[uuid.UUID]lineage.Ref{}
 	var refs documents.Refs
 	for i := range list {
 		for _, id := range list[i].IDs {
-			keyOf[id] = list[i].GuardRef
+			keyOf[id] = list[i].Ref
 			refs = append(refs, documents.Ref{Partner: list[i].Partner, ID: id})
 		}
 	}
@@ -68,7 +69,7 @@ func (r *run) keptByDocuments(ctx context.Context, q pgpartition.Querier, list [
 	if err != nil {
 		return nil, err
 	}
-	kept := map[dedup.GuardRef]keeping{}
+	kept := map[lineage.Ref]keeping{}
 	keep := func(d documents.Due, k keeping) {
 		if k.recheck.IsZero() {
 			k.recheck = never
@@ -101,12 +102,12 @@ func (r *run) keptByDocuments(ctx context.Context, q pgpartition.Querier, list [
 }
 
 // storedKeysInReview returns the stored keys that have a document with an open drift.
-func (r *run) storedKeysInReview(ctx context.Context, q pgpartition.Querier, list []dedup.DueGuard) (map[dedup.GuardRef]bool, error) {
+func (r *run) storedKeysInReview(ctx context.Context, q pgpartition.Querier, list []dedup.DueGuard) (map[lineage.Ref]bool, error) {
 	of := map[string][]*dedup.DueGuard{}
 	for i := range list {
 		of[list[i].Partner] = append(of[list[i].Partner], &list[i])
 	}
-	found := map[dedup.GuardRef]bool{}
+	found := map[lineage.Ref]bool{}
 	for partner, guards := range of {
 		in, err := dedup.InReview(ctx, q, partner)
 		if err != nil {
@@ -126,7 +127,7 @@ func (r *run) storedKeysInReview(ctx context.Context, q pgpartition.Querier, lis
 		for _, g := range guards {
 			for _, id := range g.IDs {
 				if number, ok := numbers[id]; in.All || ok && in.Has(number) {
-					found[g.GuardRef] = true
+					found[g.Ref] = true
 				}
 			}
 		}

@@ -20,7 +20,7 @@ func (l *Lineages) At(partner string, key [32]byte) *lineage.Lineage {
 	}
 	ref := lineage.Ref{Partner: partner, Key: key}
 	if (*l)[ref] == nil {
-		(*l)[ref] = &lineage.Lineage{GuardRef: ref}
+		(*l)[ref] = &lineage.Lineage{Ref: ref}
 	}
 	return (*l)[ref]
 }

@@ -118,7 +118,7 @@ func (l *Ledger) Clone() *Ledger {
 	}
 	clone.documents = slices.Clone(l.documents)
 	for i, d := range clone.documents {
-		clone.documents[i].Lineage = clone.lineages[d.Lineage.GuardRef]
+		clone.documents[i].Lineage = clone.lineages[d.Lineage.Ref]
 	}
 	return &clone
 }
