@@ -22,138 +22,70 @@ import (
 type access string
 
 const (
-	pure     access = "neither HTTP nor SQL"
+	pure     access = "neither HTTP nor SQL" // not even through another package of this module
 	httpOnly access = "HTTP"
 	sqlOnly  access = "SQL"
-	either   access = "HTTP or SQL"  // each package of the group chooses one
+	either   access = "HTTP or SQL"  // each package chooses one
 	both     access = "HTTP and SQL" // only where the parts are wired together
 )
 
-// importRule applies to a package and to the packages below it, which may import each other. The rule with the longest
-// matching name wins.
-type importRule struct {
-	name    string
-	access  access
-	allowed []string // packages of this module that it may import; "a/..." is a and the packages below it
+// folder is a package with the packages below it.
+type folder struct {
+	name   string
+	access access
 }
 
-// foundation may be imported by every package, except that a pure package may not import a part that does I/O.
-var foundation = []string{"internal/platform/...", "edi/msgtype"}
+// groups lists the folders from the bottom. A package may import its own group and the groups before it.
+var groups = []folder{
+	{"examples", both}, // programs that use edigw from outside
 
-// Layers, from the bottom. Imports only point down.
-var (
-	syntaxes = []string{"edi", "edifact", "x12", "edi/structure", "as4/infoset"}
-	stores   = []string{"internal/store/documents", "dedup", "internal/store/journal", "internal/store/outbox", "partners", "internal/postgres/pgbulk", "internal/postgres/pgpartition"}
-	content  = []string{"edi", "internal/doc/compare", "internal/platform/lease", "internal/platform/jsontext", "internal/doc/checks", "internal/doc/roles", "internal/doc/..."}
-	core     = slices.Concat(stores, content, []string{
-		"gateway", "internal/store/accounts", "internal/retention/purge", "internal/store/receiptlog", "internal/inbound/admission", "internal/inbound/held", "internal/inbound/recorded",
-		"internal/inbound/refusals", "internal/inbound/missing", "internal/format/unwrap/...", "internal/outbound/...",
-	})
-	transport = slices.Concat(core, []string{"internal/protocol/cms", "internal/protocol/mimeentity", "internal/protocol/proxy", "internal/protocol/httpbody"})
-	services  = slices.Concat(transport, syntaxes, []string{
-		"internal/format/docwrite/ubl", "internal/projection/baselines", "internal/restore/detection", "internal/format/...", "internal/inbound/...", "internal/projection/...",
-		"internal/payables/...", "internal/transport/...",
-	})
-	adapters = slices.Concat(services, []string{"internal/outbound/targets"})
-	program  = slices.Concat(services, []string{
-		"as2", "as4/...", "internal/transport/httpin", "internal/outbound/targets", "web", "internal/postgres/embeddedpg", "migrations", "partners/keys", "internal/api/...",
-		"internal/payables/scan/...",
-	})
-)
+	{"internal/platform", either},
+	{"internal/postgres", sqlOnly},
+	{"internal/protocol", httpOnly},
+	{"as4/infoset", pure}, // the XML parser, which the formats also use
+	{"edi", pure},
+	{"internal/doc", pure},
 
-// groupRules has one rule for each entry of internal/. A new package needs no rule of its own.
-var groupRules = []importRule{
-	{"internal/platform", either, nil},
-	{"internal/doc", pure, slices.Concat(content, []string{"internal/store/documents", "internal/inbound/admission"})},
-	{"internal/format", pure, slices.Concat(syntaxes, content, []string{"internal/protocol/cms", "internal/protocol/mimeentity", "internal/store/documents/..."})},
-	{"internal/outbound", either, slices.Concat(core, syntaxes, []string{"internal/format/..."})},
-	{"internal/projection", sqlOnly, slices.Concat(core, []string{"internal/projection/baselines"})},
-	{"internal/payables", sqlOnly, slices.Concat(core, []string{"internal/projection/..."})},
-	{"internal/inbound", sqlOnly, slices.Concat(stores, content)}, // the gateway calls these packages
-	{"internal/transport", either, slices.Concat(transport, []string{"internal/transport/httpin", "internal/outbound/targets", "internal/format/...", "internal/transport/client"})},
-	{"internal/payables/scan", pure, services},
-	{"internal/api", httpOnly, services},
-	{"web", httpOnly, slices.Concat(services, []string{"internal/api/..."})},
-	{"internal/server", both, slices.Concat(program, []string{"web"})},
-	{"internal/cli", both, slices.Concat(program, []string{"internal/server/..."})},
-	{"internal/testkit", both, slices.Concat(program, []string{"internal/testkit/pgtest"})}, // no product package may import it
+	{"migrations", sqlOnly},
+	{"internal/store", sqlOnly},
+	{"dedup", sqlOnly},
+	{"partners", sqlOnly},
+
+	{"edifact", pure},
+	{"x12", pure},
+	{"internal/format", pure},
+
+	{"internal/inbound", sqlOnly},
+	{"internal/outbound", either},
+	{"gateway", sqlOnly},
+	{"as2", httpOnly},
+	{"as4", httpOnly},
+	{"internal/transport", either},
+
+	{"internal/projection", sqlOnly},
+	{"internal/retention", sqlOnly},
+	{"internal/restore", sqlOnly},
+	{"internal/payables", sqlOnly},
+
+	{"internal/api", httpOnly},
+	{"web", httpOnly},
+	{"internal/server", both},
+	{"internal/cli", both},
+	{"cmd", both},
+
+	// Test support comes last, so that the product cannot import it.
+	{"internal/testkit", both},
+	{"bench", both},
+	{"test", both},
 }
 
-// exceptions are the internal packages whose needs differ from their group's.
-var exceptions = []importRule{
-	// The connection sheet names the algorithms and key purposes of the transports.
-	{"internal/api/sheet", httpOnly, slices.Concat(services, []string{"internal/api/...", "as4", "partners/keys"})},
-
-	{"internal/api/queue", sqlOnly, slices.Concat(services, []string{"internal/api/..."})},                               // it records what it has reported
-	{"internal/doc/model", sqlOnly, []string{"edi"}},                                                                     // the released method Number.ScanNumeric takes a pgx type
-	{"internal/doc/debt", pure, []string{"internal/doc/..."}},                                                            // less than its group: its rules must not reach a store
-	{"internal/postgres/pgconnect", both, nil},                                                                           // it dials the sockets for pgx
-	{"internal/protocol/rabbitmq", httpOnly, []string{"internal/store/outbox"}},                                          // it connects with a subscription's settings
-	{"internal/outbound/channel", httpOnly, []string{"internal/store/outbox", "partners", "internal/protocol/httpbody"}}, // it makes the AS2 and AS4 requests
-	{"internal/payables/erp", either, adapters},                                                                          // its subpackages talk to ERP systems
-	{"internal/payables/complete", sqlOnly, services},                                                                    // it writes UBL, and cuts the original out of its interchange
-	{"internal/payables/respond", sqlOnly, services},                                                                     // it writes messages in each syntax
-	{"internal/format/formats", pure, services},                                                                          // it hands the formats to the gateway
-}
-
-// packageRules covers the packages outside internal/.
-var packageRules = []importRule{
-	{"edi", pure, nil},
-	{"internal/platform/lease", pure, nil},
-	{"internal/platform/jsontext", pure, nil},
-	{"internal/protocol/cms", pure, nil},
-	{"internal/protocol/mimeentity", pure, nil},
-	{"internal/store/receiptlog", pure, nil},
-	{"internal/doc/compare", pure, []string{"edi", "internal/doc/iban", "internal/doc/notation"}},
-	{"edifact", pure, []string{"edi"}},
-	{"x12", pure, []string{"edi"}},
-	{"edi/structure", pure, []string{"edi"}}, // the syntax packages receive it as a function
-	{"as4/infoset", pure, nil},
-	{"as4/c14n", pure, []string{"as4/infoset"}},
-	{"as4/wssec", pure, []string{"as4/infoset", "as4/c14n"}},
-
-	{"internal/postgres/embeddedpg", sqlOnly, nil},
-	{"migrations", sqlOnly, nil},
-	{"internal/postgres/pgbulk", sqlOnly, nil},
-	{"internal/postgres/pgpartition", sqlOnly, nil},
-
-	{"internal/doc/roles", pure, []string{"edi"}},
-	{"internal/doc/checks", pure, nil},
-	{"internal/format/docwrite/ubl", pure, []string{"internal/store/documents", "internal/doc/...", "internal/format/..."}},
-	// documents forwards its released mapping functions to the formats.
-	{"internal/store/documents", sqlOnly, []string{"edi", "internal/postgres/pgbulk", "internal/postgres/pgpartition", "internal/doc/...", "internal/format/..."}},
-	{"dedup", sqlOnly, []string{"edi", "internal/postgres/pgbulk", "internal/postgres/pgpartition", "internal/doc/lineage"}},
-	{"internal/store/journal", sqlOnly, []string{"edi", "internal/postgres/pgbulk", "internal/postgres/pgpartition"}},
-	{"internal/store/outbox", sqlOnly, []string{"edi", "internal/postgres/pgbulk", "internal/platform/lease", "internal/postgres/pgpartition"}},
-	{"partners", sqlOnly, []string{"internal/doc/codelist", "edi", "internal/protocol/cms", "internal/platform/jsontext", "internal/doc/checks", "internal/doc/roles", "internal/doc/guideset"}},
-
-	{"internal/restore/detection", sqlOnly, slices.Concat(stores, []string{"internal/store/receiptlog", "internal/outbound"})},
-	{"internal/projection/baselines", sqlOnly, slices.Concat(stores, []string{"internal/projection"})}, // for Watcher.Run
-	// The gateway receives formats and transports as values.
-	{"gateway", sqlOnly, slices.Concat(stores, content, []string{
-		"internal/inbound/admission", "internal/inbound/doccheck", "internal/inbound/held", "internal/format/unwrap/...", "internal/outbound",
-		"internal/inbound/keyreuse", "internal/inbound/later",
-		"internal/inbound/recheck", "internal/inbound/recorded", "internal/inbound/refusals",
-		"internal/inbound/missing",
-	})},
-	{"internal/store/accounts", sqlOnly, slices.Concat(stores, content)},
-	{"internal/retention/purge", sqlOnly, slices.Concat(stores, []string{"internal/store/accounts", "internal/projection/baselines", "internal/inbound/held", "internal/outbound", "internal/projection/...", "internal/payables"})},
-
-	{"internal/protocol/proxy", httpOnly, nil},
-	{"internal/protocol/httpbody", httpOnly, nil},
-	{"internal/transport/httpin", httpOnly, transport},
-	{"as2", httpOnly, transport},
-	{"as4", httpOnly, transport},
-	{"internal/outbound/targets", httpOnly, transport},
-	{"web", httpOnly, slices.Concat(services, []string{"internal/api/...", "web"})},
-	{"cmd/edigw", both, slices.Concat(program, []string{"internal/cli"})},
-
-	// No product package may import the following.
-	{"internal/testkit/pgtest", both, []string{"internal/postgres/embeddedpg", "migrations"}}, // it hands open sockets to pgx
-	{"examples", both, nil}, // they use edigw from outside
-	{"bench", both, slices.Concat(program, []string{"web", "internal/server/...", "internal/testkit/..."})},
-	{"test", both, []string{"bench/site", "internal/store/accounts", "dedup", "internal/store/outbox", "internal/testkit/..."}},
-	{"test/erp", both, []string{"internal/postgres/embeddedpg", "internal/payables/erp/tryton/rpc", "internal/testkit/..."}},
+// otherAccess lists the folders whose access differs from their group's.
+var otherAccess = []folder{
+	{"internal/postgres/pgconnect", both}, // it dials the sockets for pgx
+	{"internal/payables/erp", either},     // its adapters call ERP systems
+	{"internal/api/queue", sqlOnly},       // it records what it has reported
+	{"internal/store/receiptlog", pure},   // it must outlast a restore of the database
+	{"as4/wssec", pure},                   // it must not fetch the references in a message
 }
 
 // goPackage is the output of `go list -json` for one package.
@@ -173,34 +105,47 @@ func TestImportsFollowLayers(t *testing.T) {
 	}
 }
 
-// knowPayables are the packages outside internal/payables that may import it, each with the reason. All others are the core.
+// The gateway receives each syntax as a codec.Format.
+func TestTheGatewayReachesNoParser(t *testing.T) {
+	reached := reachedFrom(module+"/gateway", importsOf(packages(t)))
+	for _, parser := range []string{"edifact", "x12", "as4/infoset", "internal/format/readers"} {
+		if slices.Contains(reached, module+"/"+parser) {
+			t.Errorf("gateway depends on %s", parser)
+		}
+	}
+	if !slices.Contains(reached, module+"/internal/format/codec") {
+		t.Errorf("the search has reached only %v", reached)
+	}
+}
+
+// knowPayables are the product's packages outside internal/payables that may import it. All others are the core.
 var knowPayables = map[string]string{
-	"internal/retention/purge":  "a released purge.Purger must spare undecided invoices without any registration",
 	"internal/server":           "it assembles the program; the packages below it are part of the core",
 	"internal/api/backend":      "it declares the stores of the API",
 	"internal/api/status":       "it presents invoices",
 	"internal/api/invoicequeue": "it registers their queue kinds",
 	"internal/api/apiserver":    "it presents invoices",
 	"web":                       "it presents invoices",
+	"internal/cli":              "it runs the offline scan",
 	"internal/cli/demo":         "it presents invoices",
 	"internal/cli/doctor":       "it reports on the ERP destinations",
-	"internal/payables/scan":    "it applies the checks to files",
 }
 
 func TestTheCoreDoesNotImportPayables(t *testing.T) {
 	for _, violation := range payablesViolations(packages(t)) {
 		t.Error(violation)
 	}
-	planted := goPackage{ImportPath: module + "/internal/server/recovery", Imports: []string{module + "/internal/payables/payment"}}
+	planted := goPackage{ImportPath: module + "/internal/api/queue", Imports: []string{module + "/internal/payables/payment"}}
 	if len(payablesViolations([]goPackage{planted})) != 1 {
-		t.Error("an import of payables in the recovery is not reported")
+		t.Error("an import of payables in the queue is not reported")
 	}
 }
 
 func payablesViolations(packages []goPackage) (violations []string) {
 	for _, p := range packages {
-		name := strings.TrimPrefix(p.ImportPath, module+"/")
-		if knowPayables[name] != "" || matches([]string{"internal/payables/...", "internal/testkit/...", "test/...", "bench/..."}, name) {
+		name := localName(p.ImportPath)
+		isTestSupport := indexIn(groups, name) >= indexIn(groups, "internal/testkit")
+		if knowPayables[name] != "" || within(name, "internal/payables") || isTestSupport {
 			continue
 		}
 		for _, path := range p.Imports {
@@ -210,29 +155,6 @@ func payablesViolations(packages []goPackage) (violations []string) {
 		}
 	}
 	return violations
-}
-
-// The rule for internal/doc allows an import of the document store, so the direct imports of debt prove too little.
-func TestTheRulesForDebtsReachNoStore(t *testing.T) {
-	imports := map[string][]string{}
-	for _, p := range packages(t) {
-		imports[p.ImportPath] = p.Imports
-	}
-	const valueTypes = "github.com/jackc/pgx/v5/pgtype" // for model.Number
-	reached := []string{module + "/internal/doc/debt"}
-	for i := 0; i < len(reached); i++ {
-		for _, path := range imports[reached[i]] {
-			if isSQL(path) && path != valueTypes {
-				t.Errorf("debt depends on %s, which imports %s", reached[i], path)
-			}
-			if !slices.Contains(reached, path) {
-				reached = append(reached, path)
-			}
-		}
-	}
-	if !slices.Contains(reached, module+"/internal/doc/model") {
-		t.Errorf("the search has reached only %v", reached)
-	}
 }
 
 // The OpenTelemetry SDK and gRPC would add to the build time of every test binary that links them.
@@ -248,59 +170,96 @@ func TestOnlyTheProgramLinksTheTraceExporter(t *testing.T) {
 	}
 }
 
-// ruleFor returns the rule with the longest name that matches a package.
-func ruleFor(name string) (rule importRule, found bool) {
-	for _, r := range slices.Concat(groupRules, exceptions, packageRules) {
-		if within(name, r.name) && len(r.name) > len(rule.name) {
-			rule, found = r, true
-		}
-	}
-	return rule, found
-}
-
-func within(name, parent string) bool { return name == parent || strings.HasPrefix(name, parent+"/") }
-
-func matches(patterns []string, name string) bool {
-	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		parent, tree := strings.CutSuffix(pattern, "/...")
-		return name == parent || tree && within(name, parent)
-	})
-}
-
 // importViolations lists the imports that the rules forbid.
 func importViolations(packages []goPackage) (violations []string) {
-	doesIO := map[string]bool{}
+	imports := importsOf(packages)
 	for _, p := range packages {
-		doesIO[p.ImportPath] = slices.ContainsFunc(p.Imports, isHTTP) || slices.ContainsFunc(p.Imports, isSQL)
-	}
-	for _, p := range packages {
-		name := strings.TrimPrefix(strings.TrimPrefix(p.ImportPath, module), "/")
 		if len(p.GoFiles) == 0 {
 			continue // only tests
 		}
-		r, found := ruleFor(name)
-		if !found {
-			violations = append(violations, name+" has no rule in imports_test.go")
+		name := localName(p.ImportPath)
+		group := indexIn(groups, name)
+		if group < 0 {
+			violations = append(violations, name+" belongs to no group in imports_test.go")
 			continue
 		}
-		if r.access == either {
-			r.access = sqlOnly
-			if slices.ContainsFunc(p.Imports, isHTTP) {
-				r.access = httpOnly
+		for _, path := range p.Imports {
+			if within(path, module) && indexIn(groups, localName(path)) > group {
+				violations = append(violations, name+" may not import "+localName(path))
 			}
 		}
-		for _, path := range p.Imports {
-			local, isLocal := strings.CutPrefix(path, module+"/")
-			basic := matches(foundation, local) && (r.access != pure || !doesIO[path])
-			switch {
-			case isLocal && !basic && !within(local, r.name) && !matches(r.allowed, local):
-				violations = append(violations, name+" may not import "+local)
-			case isHTTP(path) && r.access != httpOnly && r.access != both, isSQL(path) && r.access != sqlOnly && r.access != both:
-				violations = append(violations, fmt.Sprintf("%s may use %s, and may not import %s", name, r.access, path))
+		allowed, users := accessOf(p), []string{p.ImportPath}
+		if allowed == pure {
+			users = reachedFrom(p.ImportPath, imports)
+		}
+		for _, user := range users {
+			if i := slices.IndexFunc(imports[user], allowed.forbids); i >= 0 {
+				violations = append(violations, fmt.Sprintf("%s may use %s, but %s imports %s", name, allowed, localName(user), imports[user][i]))
 			}
 		}
 	}
 	return violations
+}
+
+// accessOf returns the access of a package that belongs to a group. The result is never either.
+func accessOf(p goPackage) access {
+	name := localName(p.ImportPath)
+	a := groups[indexIn(groups, name)].access
+	if i := indexIn(otherAccess, name); i >= 0 {
+		a = otherAccess[i].access
+	}
+	switch {
+	case a != either:
+		return a
+	case slices.ContainsFunc(p.Imports, isHTTP):
+		return httpOnly
+	}
+	return sqlOnly
+}
+
+func (a access) forbids(path string) bool {
+	return a != both && (isHTTP(path) && a != httpOnly || isSQL(path) && a != sqlOnly)
+}
+
+func isHTTP(path string) bool {
+	return path == "net" || path == "net/smtp" || within(path, "net/http") || within(path, "github.com/go-chi")
+}
+
+func isSQL(path string) bool {
+	if path == "github.com/jackc/pgx/v5/pgtype" { // only value types, which model.Number scans
+		return false
+	}
+	return path == "database/sql" || within(path, "github.com/jackc/pgx") || within(path, "github.com/pressly/goose")
+}
+
+// indexIn returns the index of the first folder that contains a package, or -1.
+func indexIn(folders []folder, name string) int {
+	return slices.IndexFunc(folders, func(f folder) bool { return within(name, f.name) })
+}
+
+func within(name, parent string) bool { return name == parent || strings.HasPrefix(name, parent+"/") }
+
+func localName(path string) string { return strings.TrimPrefix(path, module+"/") }
+
+func importsOf(packages []goPackage) map[string][]string {
+	imports := map[string][]string{}
+	for _, p := range packages {
+		imports[p.ImportPath] = p.Imports
+	}
+	return imports
+}
+
+// reachedFrom returns a package and the packages of this module on which it depends.
+func reachedFrom(start string, imports map[string][]string) []string {
+	reached := []string{start}
+	for i := 0; i < len(reached); i++ {
+		for _, path := range imports[reached[i]] {
+			if within(path, module) && !slices.Contains(reached, path) {
+				reached = append(reached, path)
+			}
+		}
+	}
+	return reached
 }
 
 func TestInternalHasOnlyTheListedGroups(t *testing.T) {
@@ -312,8 +271,10 @@ func TestInternalHasOnlyTheListedGroups(t *testing.T) {
 	for _, e := range entries {
 		got = append(got, "internal/"+e.Name())
 	}
-	for _, r := range groupRules {
-		want = append(want, r.name)
+	for _, g := range groups {
+		if within(g.name, "internal") {
+			want = append(want, g.name)
+		}
 	}
 	slices.Sort(want)
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -321,46 +282,38 @@ func TestInternalHasOnlyTheListedGroups(t *testing.T) {
 	}
 }
 
-func isHTTP(path string) bool {
-	return path == "net" || path == "net/smtp" || within(path, "net/http") || within(path, "github.com/go-chi")
-}
-
-func isSQL(path string) bool {
-	return path == "database/sql" || within(path, "github.com/jackc/pgx") || within(path, "github.com/pressly/goose")
-}
-
 func TestForbiddenImportsAreReported(t *testing.T) {
 	fake := func(name string, imports ...string) goPackage {
 		return goPackage{ImportPath: module + "/" + name, Imports: imports, GoFiles: []string{"a.go"}}
 	}
-	const pgx, pool, local = "github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/pgxpool", module + "/"
+	const pgx, local = "github.com/jackc/pgx/v5", module + "/"
+	others := []goPackage{fake("internal/postgres/pgtx", pgx), fake("internal/store/ids", local+"internal/postgres/pgtx")}
 	for _, c := range []struct {
 		name string
 		p    goPackage
 		want string
 	}{
-		{"allowed imports", fake("gateway", "context", "net/url", pgx, local+"dedup", local+"edi"), ""},
-		{"higher layer", fake("dedup", pgx, local+"gateway"), "dedup may not import gateway"},
-		{"same layer", fake("internal/store/journal", local+"internal/store/outbox"), "journal may not import outbox"},
-		{"format in the gateway", fake("gateway", local+"edifact"), "gateway may not import edifact"},
-		{"SQL in a transport", fake("internal/transport/httpin", "net/http", pool), "httpin may use HTTP, and may not import " + pool},
-		{"HTTP in the gateway", fake("gateway", "net/http"), "gateway may use SQL, and may not import net/http"},
-		{"socket in a parser", fake("x12", "net"), "x12 may use neither HTTP nor SQL, and may not import net"},
-		{"test database in the product", fake("cmd/edigw", local+"internal/testkit/pgtest"), "cmd/edigw may not import pgtest"},
-		{"test helper in the product", fake("web", local+"internal/testkit"), "web may not import internal/testkit"},
-		{"subpackage", fake("edifact/codes", local+"internal/store/documents"), "edifact/codes may not import documents"},
-		{"unlisted package", fake("utils"), "utils has no rule in imports_test.go"},
-		{"unlisted group", fake("internal/utils"), "internal/utils has no rule in imports_test.go"},
-		{"new package in a group", fake("internal/format/idoc", local+"edi", local+"internal/doc/model"), ""},
-		{"higher group", fake("internal/format/idoc", local+"internal/api"), "internal/format/idoc may not import internal/api"},
-		{"import of the platform", fake("dedup", local+"internal/postgres/pgtx"), ""},
-		{"SQL through the platform", fake("x12", local+"internal/postgres/pgtx"), "x12 may not import internal/postgres/pgtx"},
-		{"store in the platform", fake("internal/platform/clock", local+"dedup"), "internal/platform/clock may not import dedup"},
-		{"HTTP and SQL together", fake("internal/transport/ftp", "net", pgx), "internal/transport/ftp may use HTTP, and may not import " + pgx},
+		{"lower groups", fake("gateway", "context", "net/url", pgx, local+"dedup", local+"edi"), ""},
+		{"same group", fake("internal/format/idoc", local+"internal/format/mapping"), ""},
+		{"higher group", fake("dedup", pgx, local+"gateway"), "dedup may not import gateway"},
+		{"subpackage", fake("edifact/codes", local+"internal/api"), "edifact/codes may not import internal/api"},
+		{"store in a rule", fake("internal/doc/due", local+"internal/store/documents"), "internal/doc/due may not import internal/store/documents"},
+		{"format in a store", fake("internal/store/documents", local+"internal/format/ubl"), "internal/store/documents may not import internal/format/ubl"},
+		{"payables in the purge", fake("internal/retention/purge", local+"internal/payables"), "internal/retention/purge may not import internal/payables"},
 		{"gateway in one of its stages", fake("internal/inbound/held", local+"gateway"), "internal/inbound/held may not import gateway"},
+		{"XML parser in a format", fake("internal/format/idoc", local+"as4/infoset"), ""},
+		{"AS4 in a format", fake("internal/format/idoc", local+"as4"), "internal/format/idoc may not import as4"},
+		{"test support in the product", fake("cmd/edigw", local+"internal/testkit"), "cmd/edigw may not import internal/testkit"},
+		{"unlisted package", fake("utils"), "utils belongs to no group in imports_test.go"},
+		{"unlisted group", fake("internal/utils"), "internal/utils belongs to no group in imports_test.go"},
+		{"SQL in a protocol", fake("as2", pgx), "as2 may use HTTP, but as2 imports " + pgx},
+		{"HTTP in the gateway", fake("gateway", "net/http"), "gateway may use SQL, but gateway imports net/http"},
+		{"HTTP and SQL together", fake("internal/transport/ftp", "net", pgx), "internal/transport/ftp may use HTTP, but internal/transport/ftp imports " + pgx},
+		{"socket in a parser", fake("x12", "net"), "x12 may use neither HTTP nor SQL, but x12 imports net"},
+		{"SQL through other packages", fake("x12", local+"internal/store/ids"), "x12 may use neither HTTP nor SQL, but internal/postgres/pgtx imports " + pgx},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if diff := cmp.Diff(c.want, strings.Join(importViolations([]goPackage{c.p, fake("internal/postgres/pgtx", pgx)}), "\n")); diff != "" {
+			if diff := cmp.Diff(c.want, strings.Join(importViolations(append([]goPackage{c.p}, others...)), "\n")); diff != "" {
 				t.Error(diff)
 			}
 		})

@@ -164,15 +164,15 @@ func TestForeignTablesAreReported(t *testing.T) {
 	}{
 		{"owner", "dedup", "const q = `select state from inbox where partner_id = $1`", nil},
 		{"select", "web", "const q = `\n\tselect state\n\tfrom inbox`", []string{"a.go:3 names table inbox, which belongs to dedup"}},
-		{"join", "journal", "const q = `select 1 from delivery d left join partner p using (partner_id)`", []string{"a.go:3 names table partner, which belongs to partners"}},
-		{"insert", "gateway", "const q = `insert into outbox (event_id) values ($1)`", []string{"a.go:3 names table outbox, which belongs to outbox"}},
-		{"copy", "gateway", `var q = pgx.Identifier{"document_line"}`, []string{"a.go:3 names table document_line, which belongs to documents"}},
-		{"partition", "cmd/edigw", "const q = `create table x partition of payload for values from (1) to (2)`", []string{"a.go:3 names table payload, which belongs to journal"}},
+		{"join", "internal/store/journal", "const q = `select 1 from delivery d left join partner p using (partner_id)`", []string{"a.go:3 names table partner, which belongs to partners"}},
+		{"insert", "gateway", "const q = `insert into outbox (event_id) values ($1)`", []string{"a.go:3 names table outbox, which belongs to internal/store/outbox"}},
+		{"copy", "gateway", `var q = pgx.Identifier{"document_line"}`, []string{"a.go:3 names table document_line, which belongs to internal/store/documents"}},
+		{"partition", "cmd/edigw", "const q = `create table x partition of payload for values from (1) to (2)`", []string{"a.go:3 names table payload, which belongs to internal/store/journal"}},
 		{"fragment", "web", "const q = `from drift_alert a `", []string{"a.go:3 names table drift_alert, which belongs to dedup"}},
 		{"reader", "internal/payables/invoices", "const q = `select 1 from payment`", nil},
 		{"reader that writes", "internal/payables/invoices", "const q = `delete from inbox`", []string{"a.go:3 names table inbox, which belongs to dedup"}},
-		{"prose", "httpin", "const q = `take the answer from acknowledgement 3, or update partner acme`", nil},
-		{"longer table name", "documents", "const q = `select 1 from document_line`", nil},
+		{"prose", "internal/transport/httpin", "const q = `take the answer from acknowledgement 3, or update partner acme`", nil},
+		{"longer table name", "internal/store/documents", "const q = `select 1 from document_line`", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := foreignTables(t, c.pkg, "a.go", []byte("package p\n\n"+c.code+"\n"))
