@@ -19,7 +19,7 @@ func WithReadMode(ctx context.Context, mode ReadMode) context.Context {
 	return context.WithValue(ctx, readModeKey{}, mode)
 }
 
-// ReadModeOf returns the mode of ctx. The default is UnreservedRead, because other programs may nest their reads.
+// ReadModeOf returns the mode of ctx. The default is UnreservedRead, because reads may be nested.
 func ReadModeOf(ctx context.Context) ReadMode {
 	mode, _ := ctx.Value(readModeKey{}).(ReadMode)
 	return mode

@@ -9,7 +9,7 @@ import (
 )
 
 // ThisReader identifies the running program by the size and checksum of its executable, so that any change to a parser or
-// mapper changes it. A version number would not: development builds and programs that import the library share theirs.
+// mapper changes it. A version number would not: development builds share theirs.
 // If the executable cannot be read, the result identifies this process.
 func ThisReader() int64 { return thisReader() }
 

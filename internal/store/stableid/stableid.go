@@ -1,5 +1,5 @@
-// Package stableid derives the IDs by which consumers recognise an event or a file that they already have. Consumers
-// store these IDs, so no result may ever change.
+// Package stableid derives the IDs by which consumers recognise an event or a file that they already have, and the IDs of
+// queue items. Consumers and the audit log store these IDs, so no result may ever change.
 package stableid
 
 import (
