@@ -190,11 +190,11 @@ lint-js: ## Run ESLint and the TypeScript checker on the JavaScript of the conso
 # The dumps must load on the oldest supported PostgreSQL.
 fixtures: export EDIGW_PG_BIN = $(realpath bin/postgresql-15/bin)
 fixtures: postgresql-15 ## Build the earlier releases, and record the responses and databases that the tests replay
-	rm -rf {test/{compat,crash,erp,postgres,retention},internal/cli}/testdata/releases
+	rm -rf test/{compat,crash,erp,postgres,retention}/testdata/releases
 	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags $(LONG_TAGS) -count=1 -timeout 30m ./test/compat
 	$(DEV) EDIGW_RECORD_FIXTURES=1 go test -vet=off -tags $(LONG_TAGS) -count=1 -timeout 30m \
 		-run 'UpgradeBehindAReader|ReleasesTakeTurns|RollingUpgradeTakesOver|InAnotherEncoding|OfEveryRelease|UpgradeChangesNoStatus|ExpiresNoSooner' \
-		./test/{crash,erp,postgres,retention} ./internal/cli
+		./test/{crash,erp,postgres,retention}
 
 bin/staticcheck-$(STATICCHECK):
 	$(DEV) GOBIN="$(CURDIR)/bin" go install honnef.co/go/tools/cmd/staticcheck@$(STATICCHECK)

@@ -162,7 +162,7 @@ func TestChart(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		c := exec.CommandContext(t.Context(), testkit.Binary(t), "config", "print", "-o", "json")
+		c := exec.CommandContext(t.Context(), testkit.Binary(t), "system", "config", "show", "-o", "json")
 		for _, e := range at(embedded["StatefulSet edigw"], "spec", "template", "spec", "containers", 0, "env").([]any) {
 			name, _ := at(e, "name").(string)
 			value, _ := at(e, "value").(string)

@@ -134,7 +134,7 @@ func (r *run) startReceivers(ctx context.Context, own, ownName, other string) (m
 	return map[string]*server{"phase2": phase2, "pyas2": pyas2}, nil
 }
 
-// edigwToPeers has edigw send by `edigw as2 send`, which holds the MDN and its MIC
+// edigwToPeers has edigw send by `edigw outbound as2 send`, which holds the MDN and its MIC
 // against what was sent.
 func (r *run) edigwToPeers(ctx context.Context, g *gateway, servers map[string]*server) error {
 	for i, o := range ours() {
@@ -161,7 +161,7 @@ func sendOurs(ctx context.Context, g *gateway, to *server, partner, file string,
 	if _, err := to.arrived(); err != nil { // what one that failed left behind
 		return nil, err
 	}
-	out, failure := g.Run(ctx, "as2", "send", partner, file, "-o", "json")
+	out, failure := g.Run(ctx, "outbound", "as2", "send", partner, file, "-o", "json")
 	if failure != nil {
 		return failure, nil
 	}
@@ -171,11 +171,11 @@ func sendOurs(ctx context.Context, g *gateway, to *server, partner, file string,
 		TheirMIC string `json:"received_content_mic"`
 	}
 	if err := json.Unmarshal(out, &told); err != nil {
-		return nil, fmt.Errorf("edigw as2 send tells %q: %w", out, err)
+		return nil, fmt.Errorf("edigw outbound as2 send tells %q: %w", out, err)
 	}
 	// pyas2lib signs, too, where an algorithm is named and a signature is not asked for.
 	if !told.Accepted || o.mdn == "signed" && told.SignedBy == "" || o.mdn != "none" && told.TheirMIC == "" {
-		return fmt.Errorf("edigw as2 send tells %s", bytes.TrimSpace(out)), nil
+		return fmt.Errorf("edigw outbound as2 send tells %s", bytes.TrimSpace(out)), nil
 	}
 	got, err := to.arrived()
 	if err != nil {

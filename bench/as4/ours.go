@@ -72,7 +72,7 @@ func (r *run) edigwToPhase4(ctx context.Context, g *gateway) (err error) {
 	return nil
 }
 
-// sendOurs sends one by `edigw as4 send`, which holds the receipt against what was
+// sendOurs sends one by `edigw partners simulate`, which holds the receipt against what was
 // sent. failure says why the combination does not hold; err that there is no saying.
 func (r *run) sendOurs(ctx context.Context, g *gateway, to *server, c combination) (failure, err error) {
 	m := c.message
@@ -83,7 +83,7 @@ func (r *run) sendOurs(ctx context.Context, g *gateway, to *server, c combinatio
 	if err != nil {
 		return nil, err
 	}
-	arguments := []string{"as4", "send", "-o", "json", "--url", m.URL, "--from", m.From, "--from-type", m.PartyType, "--to", m.To, "--to-type", m.PartyType,
+	arguments := []string{"partners", "simulate", "-o", "json", "--url", m.URL, "--from", m.From, "--from-type", m.PartyType, "--to", m.To, "--to-type", m.PartyType,
 		"--agreement", m.Agreement, "--conversation", m.Conversation, "--message-id", m.MessageID,
 		"--key", own, "--token-reference", m.Token, "--signer", key(receiver, "sign") + ".cert.pem"}
 	if c.test {
@@ -113,11 +113,11 @@ func (r *run) sendOurs(ctx context.Context, g *gateway, to *server, c combinatio
 		Signer     string `json:"signer"`
 	}
 	if err := json.Unmarshal(out, &told); err != nil {
-		return nil, fmt.Errorf("edigw as4 send tells %q: %w", out, err)
+		return nil, fmt.Errorf("edigw partners simulate tells %q: %w", out, err)
 	}
 	// Messaging, Body, and each payload.
 	if told.Outcome != "received" || told.References != 2+len(m.Payloads) || told.Signer == "" {
-		return fmt.Errorf("edigw as4 send tells %s", strings.TrimSpace(string(out))), nil
+		return fmt.Errorf("edigw partners simulate tells %s", strings.TrimSpace(string(out))), nil
 	}
 	got, err := to.arrived()
 	switch {

@@ -80,9 +80,8 @@ func (r *pipelineRun) configure(ctx context.Context, erpURL string) error {
 		register = fmt.Appendf(register, "%d,Brennholm Feinkost GmbH,%s;%s\n", 70000+n, address, vatID(address))
 	}
 	for _, args := range [][]string{
-		// These former command names also work in the earlier release that -against names.
-		{"partners", "suppliers", "load", "-"},
-		{"outbound", "erp", "set", "books", "--kind", "http", "url=" + erpURL + "/invoices", "lookup_url=" + erpURL + "/invoices/{id}"},
+		{"suppliers", "load", "-"},
+		{"erp", "set", "books", "--kind", "http", "url=" + erpURL + "/invoices", "lookup_url=" + erpURL + "/invoices/{id}"},
 	} {
 		if err := r.command(ctx, register, args...); err != nil {
 			return err

@@ -149,10 +149,10 @@ func (s *Site) migrate(ctx context.Context, program string) error {
 	if program == "" {
 		return migrations.Up(ctx, s.Pool, slog.New(slog.DiscardHandler))
 	}
-	cmd := exec.CommandContext(ctx, program, "migrate") // the name that every release knows
+	cmd := exec.CommandContext(ctx, program, "database", "migrate")
 	cmd.Env = append(os.Environ(), "EDIGW_DATABASE_URL="+s.URL(), "EDIGW_DATA_DIR="+filepath.Join(s.Dir, "migrate"))
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("%s migrate: %w\n%s", program, err, out)
+		return fmt.Errorf("%s database migrate: %w\n%s", program, err, out)
 	}
 	return nil
 }

@@ -152,14 +152,16 @@ func (s *site) catchUp(when string, consumers map[string]*pgxpool.Pool) {
 // was released before it arrived.
 func (s *site) releaseReplacements() {
 	s.t.Helper()
-	var blocked []struct {
-		ID     string `json:"document_id"`
-		Number string `json:"number"`
+	var blocked struct {
+		Items []struct {
+			ID     string `json:"invoice_id"`
+			Number string `json:"number"`
+		}
 	}
-	if err := json.Unmarshal([]byte(s.run("", "documents", "payments", "list", "--status", "blocked", "-o", "json")), &blocked); err != nil {
+	if err := json.Unmarshal([]byte(s.run("", "invoices", "list", "--status", "blocked", "--all", "-o", "json")), &blocked); err != nil {
 		s.t.Fatal(err)
 	}
-	for _, p := range blocked {
+	for _, p := range blocked.Items {
 		if strings.HasSuffix(p.Number, "40") {
 			s.run("", "invoices", "release", p.ID, "--note", "The original was not paid")
 		}
@@ -205,8 +207,8 @@ func TestTotalDueEqualsTheSuppliersLedger(t *testing.T) {
 	s.start()
 	s.run("kind: Organisation\nid: buyer\n---\nkind: Partner\nid: supplier\norganisation: buyer\nfour_eyes: \"off\"\n"+
 		"identifiers: [{qualifier: ZZ, id: SUPPLIER}]\n", "partners", "apply", "-f", "-")
-	s.run("", "users", "add", "ledger", "--role", "viewer")
-	token := s.run("", "tokens", "create", "--role", "viewer", "--person", "ledger")
+	s.run("", "access", "users", "add", "ledger", "--role", "viewer")
+	token := s.run("", "access", "tokens", "create", "--role", "viewer", "--person", "ledger")
 	api := &gateway{url: "http://127.0.0.1", token: token, http: &http.Client{Transport: s}}
 	pools, consumers := map[string]*pgxpool.Pool{}, map[string]*consumer{}
 	for _, name := range []string{"webhook", "feed"} {
@@ -255,7 +257,7 @@ func TestTotalDueEqualsTheSuppliersLedger(t *testing.T) {
 	s.agrees("after a webhook outage", pools)
 
 	backup := filepath.Join(dir, "backup")
-	s.run("", "backup", backup)
+	s.run("", "database", "backup", backup)
 	lost := s.trade("C", 30_000)
 	earlier := []string{s.write("380+A1+5", 77_777, ""), s.write("380+B1+1", 20_001, "")} // of invoices that the backup has
 	s.ledger["A1"], s.ledger["B1"] = 77_777, 0
@@ -264,13 +266,13 @@ func TestTotalDueEqualsTheSuppliersLedger(t *testing.T) {
 	earlier = append(earlier, s.sent[len(s.sent)-2:]...) // new invoices are blocked while a lost one is missing
 
 	s.gateway.Load().Stop(t)
-	s.run("", "restore", backup)
+	s.run("", "database", "restore", backup)
 	s.start()
 	s.ingest(earlier...)
 	for _, step := range lost {
 		step()
 	}
-	s.run("", "outgoing", "confirm", "--note", "the original is shut down")
+	s.run("", "outbound", "resume", "--note", "the original is shut down")
 	s.agrees("after the restore", pools)
 }
 

@@ -103,8 +103,8 @@ func (d *doors) one(sql string) (value string) {
 func (d *doors) issueTokens() {
 	for _, role := range accounts.Roles {
 		person := "a " + string(role)
-		d.must(nil, "users", "add", person, "--role", string(role))
-		d.roles[role] = strings.TrimSpace(d.must(nil, "tokens", "create", "--person", person, "--role", string(role)).out)
+		d.must(nil, "access", "users", "add", person, "--role", string(role))
+		d.roles[role] = strings.TrimSpace(d.must(nil, "access", "tokens", "create", "--person", person, "--role", string(role)).out)
 	}
 	d.partner["acme"] = strings.TrimSpace(d.must(nil, "partners", "token", "acme", "--label", "own").out)
 	d.must(nil, "partners", "token", "acme", "--label", "spare")
@@ -126,10 +126,10 @@ func (d *doors) issueStrangers() {
 		return plain, made
 	}
 	revoked, made := token("rita", people, time.Time{})
-	d.must(nil, "tokens", "revoke", made.ID.String())
+	d.must(nil, "access", "tokens", "revoke", made.ID.String())
 	expired, _ := token("eva", &accounts.Store{Pool: d.db, Now: func() time.Time { return time.Now().Add(-2 * time.Hour) }}, time.Now().Add(-time.Hour))
 	disabled, _ := token("dan", people, time.Time{})
-	d.must(nil, "users", "disable", "dan")
+	d.must(nil, "access", "users", "disable", "dan")
 	valid := d.roles[accounts.Admin]
 	d.strangers = map[string][]string{
 		"no token":                      nil,
@@ -156,8 +156,8 @@ func (d *doors) spareToken() string {
 	var made struct {
 		ID string `json:"token_id"`
 	}
-	d.must(nil, "users", "add", "dora", "--role", "viewer")
-	d.must(&made, "tokens", "create", "--person", "dora", "--role", "viewer", "-o", "json")
+	d.must(nil, "access", "users", "add", "dora", "--role", "viewer")
+	d.must(&made, "access", "tokens", "create", "--person", "dora", "--role", "viewer", "-o", "json")
 	return made.ID
 }
 

@@ -138,7 +138,7 @@ type archiveExport struct {
 	Partner string `placeholder:"ID" help:"Export only this partner's originals."`
 	From    string `placeholder:"DATE" help:"First day of receipt or submission, in UTC, such as 2026-01-01."`
 	To      string `placeholder:"DATE" help:"Last day of receipt or submission, in UTC."`
-	File    string `name:"output-file" aliases:"file,o" required:"" placeholder:"FILE" help:"Tar file to write, or - for standard output."`
+	File    string `name:"output-file" required:"" placeholder:"FILE" help:"Tar file to write, or - for standard output."`
 	connection
 }
 

@@ -24,7 +24,7 @@ func TestArchiveOnTheCommandLine(t *testing.T) {
 		return strings.Contains(g.must(nil, "archive", "status").out, "1 in 1 pack")
 	})
 	g.must(nil, "archive", "verify")
-	g.must(nil, "archive", "export", "--partner", "acme", "-o", export)
+	g.must(nil, "archive", "export", "--partner", "acme", "--output-file", export)
 	invoice, err := os.ReadFile("testdata/invoice.edi")
 	if err != nil {
 		t.Fatal(err)
@@ -46,11 +46,11 @@ func TestArchiveOnTheCommandLine(t *testing.T) {
 	if _, failed := failedDoctorChecks(t, t.TempDir(), "--database-url", g.url)["archive"]; !failed {
 		t.Error("doctor does not report the missing object")
 	}
-	g.must(nil, "archive", "export", "-o", export) // the payload is still in the database
+	g.must(nil, "archive", "export", "--output-file", export) // the payload is still in the database
 	if _, err := pgtest.Pool(t, g.url).Exec(t.Context(), `delete from payload`); err != nil {
 		t.Fatal(err)
 	}
-	if r := g.do("archive", "export", "-o", export); r.code != 1 {
+	if r := g.do("archive", "export", "--output-file", export); r.code != 1 {
 		t.Errorf("an incomplete export: %+v", r)
 	}
 	if tar, err := os.ReadFile(export); err != nil || !bytes.Contains(tar, []byte(filepath.Base(packs[0]))) {

@@ -40,7 +40,7 @@ acknowledge_by: as2
 certificates: [{label: as2, file: north.pem, purposes: [as2_sign, as2_encrypt]}]
 as2: {names: [NORTH-AS2], signature_scheme: rsa-pss, send: {url: %[2]q, mdn_to: %[2]q}}
 `, strings.TrimPrefix(g.at.Ingress, "http://"), at)))
-	must(direct("as2", "send", "south-company", write("invoice.edi", fmt.Sprintf(as2Invoice, 1, 1, 1)), "--allow-targets", "127.0.0.1")...)
+	must(direct("outbound", "as2", "send", "south-company", write("invoice.edi", fmt.Sprintf(as2Invoice, 1, 1, 1)), "--allow-targets", "127.0.0.1")...)
 
 	type sent struct {
 		Event, Type, State, Failure string
@@ -56,7 +56,7 @@ as2: {names: [NORTH-AS2], signature_scheme: rsa-pss, send: {url: %[2]q, mdn_to: 
 				SentAt  *time.Time `json:"sent_at"`
 			} `json:"items"`
 		}
-		if err := json.Unmarshal([]byte(must("acknowledgements", "list", "--partner", "north-company", "-o", "json").out), &page); err != nil {
+		if err := json.Unmarshal([]byte(must("outbound", "acknowledgements", "list", "--partner", "north-company", "-o", "json").out), &page); err != nil {
 			t.Fatal(err)
 		}
 		for _, i := range page.Items {
@@ -82,7 +82,7 @@ as2: {names: [NORTH-AS2], signature_scheme: rsa-pss, send: {url: %[2]q, mdn_to: 
 	})
 	t.Run("an operator has it sent again, and its MDN comes again", func(t *testing.T) {
 		before := strings.Count(g.log.String(), `msg="received an MDN" partner=north-company`)
-		must("acknowledgements", "resend", "north-company", id, "--note", "they lost it")
+		must("outbound", "acknowledgements", "resend", "north-company", id, "--note", "they lost it")
 		wait.Until(t, "the MDN is sent again", func() bool {
 			l := left()
 			return strings.Count(g.log.String(), `msg="received an MDN" partner=north-company`) > before && l[0].State == "done"
@@ -92,7 +92,7 @@ as2: {names: [NORTH-AS2], signature_scheme: rsa-pss, send: {url: %[2]q, mdn_to: 
 		}
 	})
 	t.Run("an MDN of ours is sent again by its id, too", func(t *testing.T) {
-		r := must("acknowledgements", "list", "--partner", "south-company", "-o", "json")
+		r := must("outbound", "acknowledgements", "list", "--partner", "south-company", "-o", "json")
 		var page struct {
 			Items []struct {
 				Event string `json:"event_id"`
@@ -102,6 +102,6 @@ as2: {names: [NORTH-AS2], signature_scheme: rsa-pss, send: {url: %[2]q, mdn_to: 
 		if err := json.Unmarshal([]byte(r.out), &page); err != nil || len(page.Items) == 0 || page.Items[0].Type != "MDN" {
 			t.Fatalf("%v %s", err, r.out)
 		}
-		must("acknowledgements", "resend", "south-company", page.Items[0].Event, "--note", "they lost it")
+		must("outbound", "acknowledgements", "resend", "south-company", page.Items[0].Event, "--note", "they lost it")
 	})
 }

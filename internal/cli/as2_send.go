@@ -38,7 +38,7 @@ type as2Send struct {
 	keyFlags
 }
 
-// as2Result is the result of "as2 send".
+// as2Result is the result of "outbound as2 send".
 type as2Result struct {
 	Partner     string   `json:"partner"`
 	MessageID   string   `json:"message_id"`

@@ -74,7 +74,7 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 	}
 	t.Run("what is sent is received once, and the MDN is right each time", func(t *testing.T) {
 		for range 2 {
-			r := must(direct("as2", "send", "south-company", file, "--message-id", "m-1@north.example", "--allow-targets", "127.0.0.1")...)
+			r := must(direct("outbound", "as2", "send", "south-company", file, "--message-id", "m-1@north.example", "--allow-targets", "127.0.0.1")...)
 			for _, want := range []string{"m-1@north.example", "MDN-sent-automatically; processed", "signed by   as2"} {
 				if !strings.Contains(r.out, want) {
 					t.Errorf("%q is not in\n%s", want, r.out)
@@ -94,10 +94,10 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 	})
 	t.Run("a functional acknowledgement goes back over AS2, and its MDN is right", func(t *testing.T) {
 		must("partners", "apply", "-f", write("partners.yaml", configured("")+"acknowledge_by: as2\n"))
-		must(direct("as2", "send", "south-company", write("fourth.edi", fmt.Sprintf(as2Invoice, 4, 4, 4)), "--allow-targets", "127.0.0.1")...)
+		must(direct("outbound", "as2", "send", "south-company", write("fourth.edi", fmt.Sprintf(as2Invoice, 4, 4, 4)), "--allow-targets", "127.0.0.1")...)
 		wait.Until(t, "the acknowledgement is sent and accepted", func() bool {
 			came := must("messages", "list", "--partner", "south-company", "-o", "json").out
-			left := must("acknowledgements", "list", "--partner", "north-company", "-o", "json").out
+			left := must("outbound", "acknowledgements", "list", "--partner", "north-company", "-o", "json").out
 			return strings.Contains(came, `"outcome": "accepted"`) && strings.Contains(left, `"by": "as2"`) && strings.Contains(left, `"sent_at"`)
 		})
 		must("partners", "apply", "-f", write("partners.yaml", configured("")))
@@ -132,13 +132,13 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 	t.Run("what is refused is told, and ends with 1", func(t *testing.T) {
 		must("partners", "apply", "-f", write("partners.yaml", configured(", old_algorithms: []")+"types: [DESADV]\n"))
 		other := write("other.edi", fmt.Sprintf(as2Invoice, 2, 2, 2))
-		r := g.do(direct("as2", "send", "south-company", other, "--allow-targets", "127.0.0.1", "-o", "json")...)
+		r := g.do(direct("outbound", "as2", "send", "south-company", other, "--allow-targets", "127.0.0.1", "-o", "json")...)
 		if r.code != 1 || !strings.Contains(r.out, `"accepted": false`) || !strings.Contains(r.out, "unexpected-processing-error") || !strings.Contains(r.out, `"may_be_sent_again": false`) {
 			t.Errorf("%d %s %s", r.code, r.out, r.stderr)
 		}
 	})
 	t.Run("an address inside our own network has to be allowed", func(t *testing.T) {
-		r := g.do(direct("as2", "send", "south-company", file)...)
+		r := g.do(direct("outbound", "as2", "send", "south-company", file)...)
 		if r.code != 1 || !strings.Contains(r.stderr, "--allow-targets") {
 			t.Errorf("%d %s %s", r.code, r.out, r.stderr)
 		}
@@ -175,7 +175,7 @@ as2: {names: [NORTH-AS2], encryption: required, mdn_hosts: ["%s"], send: {url: "
 				MessageID string `json:"message_id"`
 			} `json:"items"`
 		}
-		text := must("acknowledgements", "list", "--partner", "north-company", "-o", "json").out
+		text := must("outbound", "acknowledgements", "list", "--partner", "north-company", "-o", "json").out
 		if err := json.Unmarshal([]byte(text), &list); err != nil || len(list.Items) != 3 {
 			t.Fatalf("%v: %s", err, text)
 		}

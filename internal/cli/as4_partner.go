@@ -12,7 +12,6 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/outbound/channel"
 	"github.com/edigw/edigw/internal/outbound/targets"
-	"github.com/edigw/edigw/internal/platform/usage"
 	"github.com/edigw/edigw/internal/server"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/partners"
@@ -23,24 +22,17 @@ type as4Command struct {
 	Send as4Send `cmd:"" help:"Send files to a partner as one AS4 message and verify the receipt."`
 }
 
-// as4Send sends to a configured partner. Without --partner, it is the former name of "partners simulate".
+// as4Send sends to a configured partner.
 type as4Send struct {
-	Partner      string   `placeholder:"ID" help:"The partner, whose settings supply the parties, the route and the security options."`
+	Partner      string   `required:"" placeholder:"ID" help:"The partner, whose settings supply the parties, the route and the security options."`
 	URL          string   `placeholder:"URL" help:"Endpoint URL (default: the partner's as4.url setting)."`
 	AllowTargets []string `setting:"" placeholder:"HOST,…" help:"Private hosts, addresses and networks that may be contacted, such as as4.south.example,10.1.0.0/16."`
 	SecretsDir   string   `setting:"" placeholder:"DIR" help:"Directory that contains the secrets named in the partner's connection settings."`
 	as4Message
-	as4Parties `group:"former"`
 	keyFlags
 }
 
 func (c *as4Send) Run(a *app) error {
-	if c.Partner == "" {
-		if c.From == "" && c.To == "" {
-			return usage.Errorf("--partner is required; to act as a partner, use `edigw partners simulate`")
-		}
-		return (&partnersSimulate{c.URL, c.as4Parties, c.as4Message}).Run(a)
-	}
 	m, err := c.toPartner(a)
 	if err != nil {
 		return err
@@ -51,9 +43,6 @@ func (c *as4Send) Run(a *app) error {
 // toPartner builds the message that the gateway would send to the partner, with keys from the database. It fails if
 // the agreed security policy cannot be met.
 func (c *as4Send) toPartner(a *app) (m *as4Prepared, err error) {
-	if flag := c.conflictingFlag(); flag != "" {
-		return nil, usage.Errorf("%s cannot be used with --partner, because the value comes from the partner's settings", flag)
-	}
 	if err := c.checkFlags(); err != nil {
 		return nil, err
 	}
@@ -126,24 +115,6 @@ func (c *as4Send) openPayloads(a *app) (payloads []as4.Payload, contents []*edi.
 		contents = append(contents, content)
 	}
 	return payloads, contents, nil
-}
-
-// conflictingFlag returns the first flag that is set and conflicts with --partner.
-func (c *as4Send) conflictingFlag() string {
-	for _, f := range []struct{ flag, value string }{
-		{"--from", c.From}, {"--from-type", c.FromType}, {"--from-role", c.FromRole}, {"--to", c.To},
-		{"--to-type", c.ToType}, {"--to-role", c.ToRole},
-		{"--agreement", c.Agreement}, {"--key", c.Key}, {"--key-password-file", c.KeyPass}, {"--token-reference", c.Token},
-		{"--encrypt-to", c.EncryptTo}, {"--signer", c.Signer},
-	} {
-		if f.value != "" {
-			return f.flag
-		}
-	}
-	if !c.Compress {
-		return "--no-compress"
-	}
-	return ""
 }
 
 // partnerOf loads a partner and the private keys.

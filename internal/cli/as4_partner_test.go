@@ -45,7 +45,7 @@ as4:
 	apply("  url: \"" + g.at.Ingress + "/as4\"\n  reply: {service: urn:s, action: A}\n")
 	send := func(args ...string) ran {
 		t.Helper()
-		return g.do(direct(append([]string{"as4", "send", "--partner", "south-company", "--allow-targets", "127.0.0.1", "--retries", "0"}, args...)...)...)
+		return g.do(direct(append([]string{"outbound", "as4", "send", "--partner", "south-company", "--allow-targets", "127.0.0.1", "--retries", "0"}, args...)...)...)
 	}
 	invoice := write("invoice.edi", fmt.Sprintf(as2Invoice, 1, 1, 1))
 	t.Run("a ping says whether all is as agreed, and delivers nothing", func(t *testing.T) {
@@ -78,17 +78,12 @@ as4:
 		}
 	})
 	t.Run("an address inside our own network has to be allowed", func(t *testing.T) {
-		if r := g.do(direct("as4", "send", "--partner", "south-company", "--ping")...); r.code != exitFailed || !strings.Contains(r.stderr, "--allow-targets") {
+		if r := g.do(direct("outbound", "as4", "send", "--partner", "south-company", "--ping")...); r.code != exitFailed || !strings.Contains(r.stderr, "--allow-targets") {
 			t.Errorf("%d %s %s", r.code, r.out, r.stderr)
 		}
 	})
 	t.Run("what the partner's settings have is not said twice", func(t *testing.T) {
-		for _, flag := range []string{"--from", "--from-type", "--from-role", "--to", "--to-type", "--to-role", "--agreement", "--key", "--key-password-file", "--token-reference", "--encrypt-to", "--signer"} {
-			if r := send(flag, "x", "--ping"); r.code != exitUsage || !strings.Contains(r.stderr, flag+" cannot be used with --partner") {
-				t.Errorf("%s: %d %s", flag, r.code, r.stderr)
-			}
-		}
-		for _, args := range [][]string{{"--no-compress", "--ping"}, {"--service", "s", invoice}, {"--service-type", "t", invoice}, {}} {
+		for _, args := range [][]string{{"--from", "x", "--ping"}, {"--no-compress", "--ping"}, {"--service", "s", invoice}, {"--service-type", "t", invoice}, {}} {
 			if r := send(args...); r.code != exitUsage {
 				t.Errorf("%v: %d %s", args, r.code, r.stderr)
 			}
@@ -97,7 +92,7 @@ as4:
 	t.Run("a pause and the testing stage apply to direct sends", func(t *testing.T) {
 		expect := func(partner, file, cause string, want bool) {
 			t.Helper()
-			for _, command := range [][]string{{"as2", "send", partner, file}, {"as4", "send", "--partner", partner, file}} {
+			for _, command := range [][]string{{"outbound", "as2", "send", partner, file}, {"outbound", "as4", "send", "--partner", partner, file}} {
 				if r := g.do(direct(command...)...); r.code != exitFailed || strings.Contains(r.stderr, cause) != want {
 					t.Errorf("%v: %d %s; %q expected: %t", command, r.code, r.stderr, cause, want)
 				}
@@ -120,7 +115,7 @@ as4:
 		expect("new", write("hello.txt", "Hello"), "is in testing", false)
 	})
 	t.Run("what is missing is named", func(t *testing.T) {
-		if r := g.do(direct("as4", "send", "--partner", "nobody", "--ping")...); r.code != exitFailed || !strings.Contains(r.stderr, "unknown partner nobody") {
+		if r := g.do(direct("outbound", "as4", "send", "--partner", "nobody", "--ping")...); r.code != exitFailed || !strings.Contains(r.stderr, "unknown partner nobody") {
 			t.Errorf("%d %s", r.code, r.stderr)
 		}
 		apply("")

@@ -63,7 +63,7 @@ func TestAS4(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Run("without a key of ours to decrypt with the partner is told to come again", func(t *testing.T) {
-		r := edigw(t, "UNB", nil, "as4", "send", "-", "--url", g.at.Ingress+"/as4", "--from", "their-ap", "--from-type", "urn:t", "--to", "our-ap", "--to-type", "urn:t",
+		r := edigw(t, "UNB", nil, "partners", "simulate", "-", "--url", g.at.Ingress+"/as4", "--from", "their-ap", "--from-type", "urn:t", "--to", "our-ap", "--to-type", "urn:t",
 			"--key", both, "--token-reference", "issuer-serial", "--encrypt-to", cert, "--service", "urn:s", "--action", "A", "--retries", "0")
 		if r.code != exitFailed || !strings.Contains(r.out+r.stderr, "EBMS:0202") {
 			t.Errorf("exit %d\n%s%s\n%s", r.code, r.out, r.stderr, g.log)
@@ -124,14 +124,14 @@ func TestAS4(t *testing.T) {
 		}
 	})
 	t.Run("nobody there is unknown, and tried again", func(t *testing.T) {
-		r := edigw(t, "x", nil, "as4", "send", "-", "--url", "http://127.0.0.1:1/as4", "--from", "a", "--to", "b", "--service", "s", "--action", "a", "--retries", "1", "-o", "json")
+		r := edigw(t, "x", nil, "partners", "simulate", "-", "--url", "http://127.0.0.1:1/as4", "--from", "a", "--to", "b", "--service", "s", "--action", "a", "--retries", "1", "-o", "json")
 		if r.code != exitFailed || !strings.Contains(r.out, `"unknown"`) || !strings.Contains(r.out, `"attempts": 2`) {
 			t.Errorf("exit %d\n%s%s", r.code, r.out, r.stderr)
 		}
 	})
 	t.Run("what is missing on the command line is told", func(t *testing.T) {
 		for _, args := range [][]string{{}, {"--ping", "--service", "s"}, {"--service", "s", "--action", "a"}, {"--service", "s", "x"}, {"--service-type", "t", "--ping"}, {"--ping", "--token-reference", "ski"}, {"--ping", "--key-password-file", both}, {"--ping", "--key", both, "--token-reference", "x509"}} {
-			if r := edigw(t, "", nil, append([]string{"as4", "send", "--url", "http://127.0.0.1:1/as4", "--from", "a", "--to", "b"}, args...)...); r.code != exitUsage {
+			if r := edigw(t, "", nil, append([]string{"partners", "simulate", "--url", "http://127.0.0.1:1/as4", "--from", "a", "--to", "b"}, args...)...); r.code != exitUsage {
 				t.Errorf("%v: exit %d, %s", args, r.code, r.stderr)
 			}
 		}

@@ -26,7 +26,7 @@ func TestRestoreOfADamagedBackupLeavesTheDataDirectoryEmpty(t *testing.T) {
 				}
 				testkit.WriteFile(t, file, []byte(text))
 			}
-			r := requireExitCode(t, exitFailed, edigw(t, "", nil, "restore", backup, "--data-dir", data))
+			r := requireExitCode(t, exitFailed, edigw(t, "", nil, "database", "restore", backup, "--data-dir", data))
 			if r.out != "" || !strings.Contains(r.stderr, backup) {
 				t.Errorf("the error does not name the backup: %+v", r)
 			}

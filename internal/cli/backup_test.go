@@ -17,10 +17,10 @@ func TestBackupRefuses(t *testing.T) {
 		code int
 		want string
 	}{
-		{"a server of one's own is backed up by its own means", []string{"backup", filepath.Join(dir, "b"), "--database-url", "postgres://db.example/edigw"}, exitUsage, "pg_dump"},
-		{"and restored", []string{"restore", filepath.Join(dir, "b"), "--database-url", "postgres://db.example/edigw"}, exitUsage, "pg_dump"},
-		{"a data folder without a database", []string{"backup", filepath.Join(dir, "b")}, exitFailed, "--data-dir"},
-		{"a folder that is no backup", []string{"restore", dir}, exitFailed, "does not contain a complete backup"},
+		{"a server of one's own is backed up by its own means", []string{"database", "backup", filepath.Join(dir, "b"), "--database-url", "postgres://db.example/edigw"}, exitUsage, "pg_dump"},
+		{"and restored", []string{"database", "restore", filepath.Join(dir, "b"), "--database-url", "postgres://db.example/edigw"}, exitUsage, "pg_dump"},
+		{"a data folder without a database", []string{"database", "backup", filepath.Join(dir, "b")}, exitFailed, "--data-dir"},
+		{"a folder that is no backup", []string{"database", "restore", dir}, exitFailed, "does not contain a complete backup"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + filepath.Join(dir, "data")}, c.args...)

@@ -27,7 +27,7 @@ func TestPartnerHabitsShowsMeasurementsAndAdvice(t *testing.T) {
 		t.Fatal(err)
 	}
 	api := newStubbedAPI(t, map[string]string{"GET /partners/acme/habits": string(report)})
-	out := api.run(exitOK, "partners", "habits", "acme").out
+	out := api.run(exitOK, "partners", "baseline", "acme").out
 	for _, values := range [][]string{
 		{"7", "1m30s", "2020-01-02 03:04:05Z"}, {"4", "5", "200h0m0s"}, {"2020-02-02 03:04:05Z"},
 		{"INV yes 0042 40 1h0m0s"}, {"RND no 9 0s"}, {"on_drift", "w1"}, {"retention.keys", "90d", "30d", "b1"},
@@ -45,11 +45,11 @@ func TestGapCommandsFilterListAndDismiss(t *testing.T) {
 				"closed_at": "2020-01-02T00:00:00Z", "cause": "arrived"}]}`,
 		"POST /gaps/acme/g1/dismiss": `{}`,
 	})
-	out := api.run(exitOK, "gaps", "list", "--state", "any", "--limit", "5").out
+	out := api.run(exitOK, "messages", "gaps", "list", "--state", "any", "--limit", "5").out
 	requireLineWith(t, out, "acme 10 12 13")
 	requireLineWith(t, out, "acme 20 21 22 23 arrived")
-	api.run(exitOK, "gaps", "list", "--partner", "acme", "--limit", "5")
-	api.run(exitOK, "gaps", "dismiss", "acme", "g1", "--reason", "cancelled")
+	api.run(exitOK, "messages", "gaps", "list", "--partner", "acme", "--limit", "5")
+	api.run(exitOK, "messages", "gaps", "dismiss", "acme", "g1", "--reason", "cancelled")
 	want := []string{
 		"GET /gaps?limit=5",
 		"GET /gaps?limit=5&partner=acme&state=open",

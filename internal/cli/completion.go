@@ -15,8 +15,7 @@ type completionCommand struct {
 	Words completionWords  `cmd:"" help:"Print the possible completions of the last word on a command line, one per line. The completion scripts call this command."`
 }
 
-// scripts call the program for candidates, by the name that every release accepts. Without candidates they complete
-// file names.
+// scripts call the program for candidates. Without candidates they complete file names.
 var scripts = map[string]string{
 	// bash splits --output=json into three words and completes only the last. The script rejoins them and strips the
 	// part before = from the candidates.
@@ -34,20 +33,20 @@ var scripts = map[string]string{
 			words[n++]=$word
 		fi
 	done
-	COMPREPLY=($(edigw completion words -- "${words[@]}" 2>/dev/null))
+	COMPREPLY=($(edigw system completion words -- "${words[@]}" 2>/dev/null))
 	if [[ -n $before ]]; then COMPREPLY=("${COMPREPLY[@]#"$before"}"); fi
 }
 complete -o default -F _edigw edigw
 `,
 	"zsh": `_edigw() {
 	local -a candidates
-	candidates=("${(@f)$(edigw completion words -- "${(@)words[2,CURRENT]}" 2>/dev/null)}")
+	candidates=("${(@f)$(edigw system completion words -- "${(@)words[2,CURRENT]}" 2>/dev/null)}")
 	if [[ -n "${candidates[1]}" ]]; then compadd -- "${candidates[@]}"; else _files; fi
 }
 compdef _edigw edigw
 `,
 	"fish": `function __edigw
-	edigw completion words -- (commandline -opc)[2..] (commandline -ct) 2>/dev/null
+	edigw system completion words -- (commandline -opc)[2..] (commandline -ct) 2>/dev/null
 end
 complete -c edigw -a '(__edigw)'
 `,
@@ -82,7 +81,7 @@ func candidates(model *kong.Application, typed []string) []string {
 	if len(typed) == 0 {
 		typed = []string{""}
 	}
-	node, before, last := model.Node, withCurrentNames(typed[:len(typed)-1]), typed[len(typed)-1]
+	node, before, last := model.Node, typed[:len(typed)-1], typed[len(typed)-1]
 	var waiting *kong.Flag // flag that expects a value
 	for _, word := range before {
 		switch {
@@ -117,9 +116,7 @@ func candidates(model *kong.Application, typed []string) []string {
 		}
 	default:
 		for _, n := range node.Children {
-			if !n.Hidden {
-				words = append(words, n.Name)
-			}
+			words = append(words, n.Name)
 		}
 	}
 	words = slices.DeleteFunc(words, func(w string) bool { return !strings.HasPrefix(w, last) })

@@ -23,7 +23,7 @@ func TestConfigPrint(t *testing.T) {
 	testkit.WriteFile(t, file, []byte("listen: 0.0.0.0:8443\nlog_format: json\nlog_level: warn\ntrusted_proxies: [10.0.0.1, 10.0.0.2]\n"))
 	testkit.WriteFile(t, secret, []byte("postgres://edigw:geheim@db/edigw\n"))
 	env := []string{"EDIGW_CONFIG=" + file, "EDIGW_LOG_LEVEL=debug", "EDIGW_DATABASE_URL_FILE=" + secret, "EDIGW_TOKEN=edigw_secret", "EDIGW_DATA_DIR=" + dir}
-	r := edigw(t, "", env, "config", "print", "--ops-listen", "127.0.0.1:9999", "--workers=5", "-o", "json")
+	r := edigw(t, "", env, "system", "config", "show", "--ops-listen", "127.0.0.1:9999", "--workers=5", "-o", "json")
 	if r.code != 0 {
 		t.Fatalf("exit %d %s", r.code, r.stderr)
 	}
@@ -55,7 +55,7 @@ func TestConfigPrint(t *testing.T) {
 		})
 	}
 	t.Run("no secret is shown, in whatever form", func(t *testing.T) {
-		table := edigw(t, "", env, "config", "print")
+		table := edigw(t, "", env, "system", "config", "show")
 		for _, out := range []string{r.out, table.out} {
 			if strings.Contains(out, "geheim") || strings.Contains(out, "edigw_secret") {
 				t.Errorf("%s", out)
@@ -78,7 +78,7 @@ func TestConfigCheck(t *testing.T) {
 		t.Helper()
 		var out, stderr bytes.Buffer
 		a := &app{ctx: t.Context(), stdout: &out, stderr: &stderr, env: lookup(environ), environ: func() []string { return environ }}
-		code := a.execute(append([]string{"config", "check"}, args...))
+		code := a.execute(append([]string{"system", "config", "check"}, args...))
 		return ran{out: out.String(), stderr: stderr.String(), code: code}
 	}
 	dir := t.TempDir()
@@ -138,27 +138,27 @@ func TestConfigCheck(t *testing.T) {
 func TestCompletion(t *testing.T) {
 	t.Parallel()
 	for typed, want := range map[string]string{
-		"part":                             "partners",
-		"partners e":                       "export",
-		"partners export -o j":             "",
-		"partners list -o ":                "json table",
-		"partners list --output j":         "json",
-		"partners list --output=t":         "--output=table",
-		"partners diff --fi":               "--file",
-		"serve --log-f":                    "--log-format",
-		"serve --log-format json --log-l":  "--log-level",
-		"keys rotate north 2026 --ov":      "--overlap",
-		"tokens create --role ap":          "approver",
-		"--data-dir x partners set a o":    "",
-		"partners apply --file part":       "",
-		"completion ":                      "bash fish words zsh",
-		"nothing of ours":                  "",
-		"partners list --no-such-flag pa":  "",
-		"system config s":                  "show",
-		"--config edigw.yaml config check": "check",
+		"part":                                    "partners",
+		"partners e":                              "export",
+		"partners export -o j":                    "",
+		"partners list -o ":                       "json table",
+		"partners list --output j":                "json",
+		"partners list --output=t":                "--output=table",
+		"partners diff --fi":                      "--file",
+		"serve --log-f":                           "--log-format",
+		"serve --log-format json --log-l":         "--log-level",
+		"keys rotate north 2026 --ov":             "--overlap",
+		"access tokens create --role ap":          "approver",
+		"--data-dir x partners set a o":           "",
+		"partners apply --file part":              "",
+		"system completion ":                      "bash fish words zsh",
+		"nothing of ours":                         "",
+		"partners list --no-such-flag pa":         "",
+		"system config s":                         "show",
+		"--config edigw.yaml system config check": "check",
 	} {
 		t.Run("edigw "+typed, func(t *testing.T) {
-			r := edigw(t, "", nil, append([]string{"completion", "words", "--"}, strings.Split(typed, " ")...)...)
+			r := edigw(t, "", nil, append([]string{"system", "completion", "words", "--"}, strings.Split(typed, " ")...)...)
 			if diff := cmp.Diff(want, strings.Join(strings.Fields(r.out), " ")); r.code != 0 || diff != "" {
 				t.Errorf("exit %d %s %s", r.code, r.stderr, diff)
 			}
@@ -166,9 +166,9 @@ func TestCompletion(t *testing.T) {
 	}
 	t.Run("bash takes its script, and completes by it", func(t *testing.T) {
 		dir := t.TempDir()
-		script := edigw(t, "", nil, "completion", "bash").out
+		script := edigw(t, "", nil, "system", "completion", "bash").out
 		// The words come from a stand-in for the program, which writes what it was asked.
-		fake := "#!/bin/sh\nshift 3\nprintf '%s\\n' \"$#\" \"$@\"\n"
+		fake := "#!/bin/sh\nshift 4\nprintf '%s\\n' \"$#\" \"$@\"\n"
 		if err := os.WriteFile(filepath.Join(dir, "edigw"), []byte(fake), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -180,10 +180,10 @@ func TestCompletion(t *testing.T) {
 		}
 	})
 	t.Run("bash completes the value behind =, which it cuts off", func(t *testing.T) {
-		script := edigw(t, "", nil, "completion", "bash").out
+		script := edigw(t, "", nil, "system", "completion", "bash").out
 		dir := t.TempDir()
 		// A stand-in that notes what it is asked.
-		fake := "#!/bin/sh\nshift 3\necho \"$*\" >>" + filepath.Join(dir, "asked") + "\ncase \"$*\" in *--output=) printf '%s\\n' --output=json --output=table;; *--output=j) echo --output=json;; *) echo none;; esac\n"
+		fake := "#!/bin/sh\nshift 4\necho \"$*\" >>" + filepath.Join(dir, "asked") + "\ncase \"$*\" in *--output=) printf '%s\\n' --output=json --output=table;; *--output=j) echo --output=json;; *) echo none;; esac\n"
 		if err := os.WriteFile(filepath.Join(dir, "edigw"), []byte(fake), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -191,7 +191,7 @@ func TestCompletion(t *testing.T) {
 			"edigw partners list --output =":          "partners list --output=[json][table]",
 			"edigw partners list --output = j":        "partners list --output=j[json]",
 			"edigw partners list --output = json --l": "partners list --output=json --l[none]",
-			"edigw audit list --from = a = b":         "audit list --from=a = b[none]",
+			"edigw access audit list --from = a = b":  "access audit list --from=a = b[none]",
 		} {
 			c := exec.CommandContext(t.Context(), "bash", "-euc", script+"\nCOMP_WORDS=("+words+") COMP_CWORD=$((${#COMP_WORDS[@]}-1))\n_edigw\ntail -n 1 "+filepath.Join(dir, "asked")+" | tr -d '\\n'\nprintf '[%s]' \"${COMPREPLY[@]}\"")
 			c.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
@@ -202,7 +202,7 @@ func TestCompletion(t *testing.T) {
 	})
 	for _, shell := range []string{"zsh", "fish"} {
 		t.Run(shell+" has a script that asks the program", func(t *testing.T) {
-			if out := edigw(t, "", nil, "completion", shell).out; !strings.Contains(out, "edigw completion words -- ") {
+			if out := edigw(t, "", nil, "system", "completion", shell).out; !strings.Contains(out, "edigw system completion words -- ") {
 				t.Errorf("%s", out)
 			}
 		})

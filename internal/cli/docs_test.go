@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -89,7 +88,6 @@ func (w *referenceWriter) page() string {
 		w.shared = append(w.shared, set)
 	}
 	w.commandsBelow(w.root, "##")
-	w.formerCommands(w.root)
 	return w.String()
 }
 
@@ -101,11 +99,8 @@ func (w *referenceWriter) command(path string) *kong.Node {
 	return command
 }
 
-// covers reports whether a command or flag belongs in this manual.
+// covers reports whether a command belongs in this manual.
 func (w *referenceWriter) covers(path string) bool {
-	if strings.HasPrefix(path, "--") {
-		return !w.payables
-	}
 	isPayables := path == "documents report" || topLevel(w.command(path)).Tag.Get("section") == payablesSection
 	return isPayables == w.payables
 }
@@ -138,9 +133,6 @@ func flagItems(flags []*kong.Flag) (items []string) {
 
 func (w *referenceWriter) commandsBelow(parent *kong.Node, level string) {
 	for _, command := range parent.Children {
-		if command.Hidden {
-			continue
-		}
 		if !w.covers(command.Path()) {
 			w.commandsBelow(command, level)
 			continue
@@ -219,27 +211,6 @@ func (w *referenceWriter) argumentsAndExamples(command *kong.Node) {
 		heading = "Examples"
 	}
 	fmt.Fprintf(w, "\n%s:\n\n```\n%s\n```\n", heading, strings.Join(examples, "\n"))
-}
-
-func (w *referenceWriter) formerCommands(root *kong.Node) {
-	w.WriteString("\n## Former commands\n\nA former name still works, and covers its subcommands: `users list` is now " +
-		"`access users list`.\n\n| Former name | Current name |\n|---|---|\n")
-	for _, former := range slices.Sorted(maps.Keys(formerNames)) {
-		if w.covers(formerNames[former]) {
-			fmt.Fprintf(w, "| `%s` | `%s` |\n", former, formerNames[former])
-		}
-	}
-	w.WriteString("\nThese commands also still work, with their own arguments and output, which `--help` describes.\n\n" +
-		"| Former command | Successor |\n|---|---|\n")
-	for _, command := range root.Leaves(false) {
-		if successor := command.Tag.Get("successor"); successor != "" && w.covers(successor) {
-			fmt.Fprintf(w, "| `%s` | %s |\n", command.Path(), headingLink("`"+successor+"`", "edigw "+successor))
-		}
-	}
-	if w.payables {
-		return
-	}
-	fmt.Fprintf(w, "| `outbound as4 send` without `--partner` | %s |\n", headingLink("`partners simulate`", "edigw partners simulate"))
 }
 
 func headingLink(text, heading string) string {

@@ -41,7 +41,7 @@ func TestUnencryptedListenersAreReported(t *testing.T) {
 		})
 	}
 	t.Run("by doctor and config check, as a finding", func(t *testing.T) {
-		for _, args := range [][]string{{"config", "check"}, {"doctor", "--database-url", "postgres:///?host=" + t.TempDir()}} {
+		for _, args := range [][]string{{"system", "config", "check"}, {"doctor", "--database-url", "postgres:///?host=" + t.TempDir()}} {
 			r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + t.TempDir()}, append(args, "--listen", "0.0.0.0:0", "--ops-listen", "127.0.0.1:0")...)
 			if r.code != exitFindings || !strings.Contains(r.out, "FAIL  plain HTTP         --listen 0.0.0.0:0: traffic, including tokens, is not encrypted") || !strings.Contains(r.out, "--tls-cert") || strings.Contains(r.out, "--ops-listen 127") {
 				t.Errorf("%v: exit %d %s%s", args, r.code, r.out, r.stderr)
@@ -63,7 +63,7 @@ func TestReadableSecretsAreReported(t *testing.T) {
 	testkit.WriteFile(t, file, []byte("edigw_t_x\n"))
 	testkit.WriteFile(t, config, []byte("master_key: "+strings.Repeat("ab", 32)+"\n"))
 	env := []string{"EDIGW_DATA_DIR=" + dir, "EDIGW_TOKEN_FILE=" + file, "EDIGW_CONFIG=" + config}
-	if r := edigw(t, "", env, "config", "check"); r.code != exitOK {
+	if r := edigw(t, "", env, "system", "config", "check"); r.code != exitOK {
 		t.Fatalf("exit %d %s%s", r.code, r.out, r.stderr)
 	}
 	for _, name := range []string{file, config} {
@@ -71,7 +71,7 @@ func TestReadableSecretsAreReported(t *testing.T) {
 			if err := os.Chmod(name, mode); err != nil {
 				t.Fatal(err)
 			}
-			r := edigw(t, "", env, "config", "check")
+			r := edigw(t, "", env, "system", "config", "check")
 			if told := strings.Contains(r.out, "FAIL  secrets            "+name+" has mode "); told != known || (r.code == exitFindings) != known || strings.Contains(r.out, "abab") {
 				t.Errorf("%s %o: exit %d %s%s", name, mode, r.code, r.out, r.stderr)
 			}

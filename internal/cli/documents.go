@@ -32,8 +32,6 @@ type documentsCommand struct {
 	Report documentsReport `cmd:"" help:"Record a document's ERP status."`
 
 	Prevented documentsPrevented `cmd:"" help:"Report the duplicate invoices, refused changes and transport retries of a period."`
-
-	Payments paymentsCommand `cmd:"" hidden:"" successor:"invoices" help:"List, release and reject invoices by their payment status."`
 }
 
 type documentsList struct {
@@ -59,13 +57,7 @@ func withoutUnusedInvoiceStatus(titles []string, rows [][]string) ([]string, [][
 	return titles[:last], shorter
 }
 
-// documentState also understands release 0.6, which gives every posted document the state "live".
-func documentState(d api.DocumentItem) string {
-	return string((&documents.Stored{State: d.State, Live: d.Live, Document: model.Document{Test: d.Test}}).PublishedState())
-}
-
 func documentRow(d api.DocumentItem) []string {
-	state := documentState(d)
 	amount := d.Amount.String()
 	if amount != "" {
 		amount += " " + d.Currency
@@ -74,7 +66,7 @@ func documentRow(d api.DocumentItem) []string {
 	if d.Invoice != nil {
 		status = d.Invoice.Status
 	}
-	return []string{d.ID.String(), d.Partner, d.Type, d.TypeCode, d.Number, d.IssueDate, state, amount, strconv.Itoa(d.Lines), d.MessageID, status}
+	return []string{d.ID.String(), d.Partner, d.Type, d.TypeCode, d.Number, d.IssueDate, string(d.State), amount, strconv.Itoa(d.Lines), d.MessageID, status}
 }
 
 func (c *documentsList) Run(a *app) error {

@@ -21,7 +21,7 @@ type documentsExport struct {
 	Format string `enum:"jsonl,csv,ubl" default:"jsonl" help:"Export format: jsonl (one document per line), csv, or ubl (a zip archive of UBL 2.1 invoices)."`
 	Rows   string `placeholder:"WORD" help:"CSV row type: documents (default) or lines."`
 	Cells  string `placeholder:"WORD" help:"CSV escaping: guarded (default) adds an apostrophe before values that a spreadsheet would treat as formulas; as-sent leaves them unchanged."`
-	File   string `name:"output-file" aliases:"file,o" placeholder:"FILE" help:"Output file, replaced only when the export is complete (default: standard output)."`
+	File   string `name:"output-file" placeholder:"FILE" help:"Output file, replaced only when the export is complete (default: standard output)."`
 	After  string `placeholder:"ID" help:"Continue a truncated export, starting after the document with this ID."`
 
 	IncludeTests bool `help:"Also export test documents, which are labelled as tests."`

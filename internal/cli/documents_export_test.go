@@ -63,7 +63,7 @@ func TestDocumentsAreSearchedAndExported(t *testing.T) {
 		if err := os.WriteFile(file, []byte("of yesterday"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if told := g.must(nil, "documents", "export", "-o", file); told.out != "" || told.stderr != file+": 1 document\n" {
+		if told := g.must(nil, "documents", "export", "--output-file", file); told.out != "" || told.stderr != file+": 1 document\n" {
 			t.Errorf("%q %q", told.out, told.stderr)
 		}
 		if diff := cmp.Diff(r.out, read(t, file)); diff != "" {
@@ -72,7 +72,7 @@ func TestDocumentsAreSearchedAndExported(t *testing.T) {
 	})
 	t.Run("CSV by line", func(t *testing.T) {
 		file := filepath.Join(dir, "lines.csv")
-		g.must(nil, "documents", "export", "--number", number, "--format", "csv", "--rows", "lines", "-o", file)
+		g.must(nil, "documents", "export", "--number", number, "--format", "csv", "--rows", "lines", "--output-file", file)
 		rows, err := csv.NewReader(strings.NewReader(read(t, file))).ReadAll()
 		if err != nil || len(rows) < 2 || rows[0][4] != "number" || rows[1][4] != number {
 			t.Errorf("%v %v", err, rows)
@@ -80,7 +80,7 @@ func TestDocumentsAreSearchedAndExported(t *testing.T) {
 	})
 	t.Run("UBL, and what cannot be UBL ends with 5", func(t *testing.T) {
 		file := filepath.Join(dir, "invoices.zip")
-		if r := g.must(nil, "documents", "export", "--format", "ubl", "-o", file); r.stderr != file+": 1 document\n" {
+		if r := g.must(nil, "documents", "export", "--format", "ubl", "--output-file", file); r.stderr != file+": 1 document\n" {
 			t.Errorf("%q", r.stderr)
 		}
 		z, err := zip.OpenReader(file)
@@ -94,7 +94,7 @@ func TestDocumentsAreSearchedAndExported(t *testing.T) {
 			t.Fatal(err)
 		}
 		g.one(t, `update document set currency = null returning 'done'`)
-		if r := g.do("documents", "export", "--format", "ubl", "-o", file); r.code != exitPartly || !strings.Contains(r.stderr, "0 documents; 1 more could not be converted to UBL") {
+		if r := g.do("documents", "export", "--format", "ubl", "--output-file", file); r.code != exitPartly || !strings.Contains(r.stderr, "0 documents; 1 more could not be converted to UBL") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -148,7 +148,7 @@ func TestInterruptedExportLeavesTheFileUnchanged(t *testing.T) {
 			if err := os.WriteFile(file, []byte("of yesterday"), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			r := edigw(t, "", []string{"EDIGW_API=" + server.URL, "EDIGW_TOKEN=t"}, "documents", "export", "--format", c.format, "-o", file)
+			r := edigw(t, "", []string{"EDIGW_API=" + server.URL, "EDIGW_TOKEN=t"}, "documents", "export", "--format", c.format, "--output-file", file)
 			if r.code != exitFailed || !strings.Contains(r.stderr, c.told) {
 				t.Errorf("exit %d: %s", r.code, r.stderr)
 			}
@@ -204,7 +204,7 @@ func TestFullArchiveReportsHowToContinue(t *testing.T) {
 	defer server.Close()
 	export := func(t *testing.T, file string) ran {
 		t.Helper()
-		r := edigw(t, "", []string{"EDIGW_API=" + server.URL, "EDIGW_TOKEN=t"}, "documents", "export", "--format", "ubl", "-o", file, "--after", "01a22d9b-bcfa-7a4a-bcc9-b728cb800000")
+		r := edigw(t, "", []string{"EDIGW_API=" + server.URL, "EDIGW_TOKEN=t"}, "documents", "export", "--format", "ubl", "--output-file", file, "--after", "01a22d9b-bcfa-7a4a-bcc9-b728cb800000")
 		if got := <-asked; got != "01a22d9b-bcfa-7a4a-bcc9-b728cb800000" {
 			t.Errorf("asked behind %q", got)
 		}

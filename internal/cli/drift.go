@@ -26,9 +26,6 @@ type driftCommand struct {
 	Resolve  driftResolve  `cmd:"" help:"Resolve all of a partner's drifts with one cause, by changing its setting and re-evaluating them."`
 	Approve  driftApprove  `cmd:"" help:"Approve and apply a decision that another user proposed."`
 	Withdraw driftWithdraw `cmd:"" help:"Withdraw a decision that is awaiting approval."`
-
-	Assign driftAssign `cmd:"" hidden:"" successor:"queue assign" help:"Assign an alert to a user for review."`
-	Batch  driftBatch  `cmd:"" hidden:"" successor:"queue approvals" help:"Preview, approve or decline up to 100 drift decisions together. Changes of a bank account or payee are left out."`
 }
 
 // alertRef names a drift alert by a document number or its ID.
@@ -44,7 +41,6 @@ type driftList struct {
 	Kind      string `placeholder:"WORD" help:"Filter by kind: transport, interchange or document."`
 	Class     string `placeholder:"WORD" help:"Filter by class: formatting, envelope, business, different_document, unparseable or original_purged."`
 	Risk      string `placeholder:"WORD" help:"Show only open drifts with this risk, as in \"edigw queue\": critical, high, medium or low."`
-	Severity  string `hidden:"" placeholder:"WORD" help:"Filter by severity: info, low, medium, high or critical."`
 	listing
 }
 
@@ -90,7 +86,7 @@ func driftRow(d api.AlertItem) []string {
 
 func (c *driftList) Run(a *app) error {
 	q := c.filters("partner", c.Partner, "message_id", c.MessageID, "state", c.State, "kind", c.Kind, "class", c.Class,
-		"severity", c.Severity, "risk", c.Risk)
+		"risk", c.Risk)
 	if c.Output != "json" {
 		q.Set("subjects", "true") // for the number and the risk
 	}

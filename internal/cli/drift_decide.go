@@ -17,12 +17,6 @@ import (
 	"github.com/edigw/edigw/internal/store/outbox"
 )
 
-type driftAssign struct {
-	alertRef
-	Person string `arg:"" optional:"" help:"Reviewer. Omit to unassign the alert."`
-	actionFlags
-}
-
 type driftDecide struct {
 	alertRef
 	Decision     string    `required:"" placeholder:"WORD" help:"Decision: keep_original, replace, process_as_new, complete or reject_and_notify. For a reused transport message ID, use \"process\" or \"reject\"."`
@@ -53,10 +47,6 @@ type driftWithdraw struct {
 type actionFlags struct {
 	Output string `short:"o" enum:"table,json" default:"table" help:"Output format: table or json."`
 	connection
-}
-
-func (c *driftAssign) Run(a *app) error {
-	return c.send(a, c.alertRef, "assign", api.Assignment{Person: c.Person})
 }
 
 func (c *driftDecide) Run(a *app) error {

@@ -73,8 +73,8 @@ as4: {profile: peppol, from: {id: south}, to: {id: north}, unsigned: accept, une
 	for _, password := range []string{"wrong", "right"} {
 		testkit.WriteFile(t, filepath.Join(secrets, "password"), []byte(password+"\r\n"))
 		for _, command := range [][]string{
-			{"as2", "send", "south-company", invoice},
-			{"as4", "send", "--partner", "south-company", "--ping", "--retries", "0"},
+			{"outbound", "as2", "send", "south-company", invoice},
+			{"outbound", "as4", "send", "--partner", "south-company", "--ping", "--retries", "0"},
 		} {
 			r := g.do(direct(append(command, "--allow-targets", "127.0.0.1", "--secrets-dir", secrets)...)...)
 			if (r.code == 0) != (password == "right") || r.code != 0 && !strings.Contains(r.out+r.stderr, "401") {

@@ -18,7 +18,7 @@ import (
 // evidenceCommand exports everything stored about one message.
 type evidenceCommand struct {
 	messageRef
-	File string `name:"output-file" aliases:"file,o" required:"" placeholder:"FILE" help:"Zip file to create. It must not already exist."`
+	File string `name:"output-file" required:"" placeholder:"FILE" help:"Zip file to create. It must not already exist."`
 	connection
 }
 

@@ -22,7 +22,7 @@ func TestEvidence(t *testing.T) {
 	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme")
 	file := filepath.Join(t.TempDir(), "evidence.zip")
 	t.Run("it is written whole, and its digests are right", func(t *testing.T) {
-		r := g.must(nil, "evidence", "acme", key, "-o", file)
+		r := g.must(nil, "messages", "evidence", "acme", key, "--output-file", file)
 		if !strings.HasSuffix(r.out, "  manifest.json\n") || !strings.Contains(r.stderr, "all digests verified") {
 			t.Errorf("%s%s", r.out, r.stderr)
 		}
@@ -44,7 +44,7 @@ func TestEvidence(t *testing.T) {
 		t.Run("the commands of its README verify it, signed by "+algorithm, func(t *testing.T) {
 			g.must(nil, "keys", "create", "north", algorithm, "--for", "evidence_sign", "--sign-from", "now", "--algorithm", algorithm, "--master-key", master, "--database-url", g.url)
 			file := filepath.Join(t.TempDir(), "evidence.zip")
-			g.must(nil, "evidence", "acme", key, "-o", file)
+			g.must(nil, "messages", "evidence", "acme", key, "--output-file", file)
 			dir := unzip(t, file)
 			commands := 0
 			for line := range strings.Lines(read(t, filepath.Join(dir, "README.txt"))) {
@@ -76,7 +76,7 @@ func TestEvidence(t *testing.T) {
 		})
 	}
 	t.Run("it is not written over", func(t *testing.T) {
-		if r := g.do("evidence", "acme", key, "-o", file); r.code != exitUsage || !strings.Contains(r.stderr, "already exists") {
+		if r := g.do("messages", "evidence", "acme", key, "--output-file", file); r.code != exitUsage || !strings.Contains(r.stderr, "already exists") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -95,14 +95,14 @@ func TestEvidence(t *testing.T) {
 	t.Run("a word for standard output or a format is no file", func(t *testing.T) {
 		t.Chdir(t.TempDir())
 		for name, want := range map[string]string{"-": "must be written to a file", "json": "is an output format"} {
-			if r := edigw(t, "", []string{"EDIGW_API=http://127.0.0.1:1", "EDIGW_TOKEN=t"}, "evidence", "acme", key, "-o", name); r.code != exitUsage || !strings.Contains(r.stderr, want) {
+			if r := edigw(t, "", []string{"EDIGW_API=http://127.0.0.1:1", "EDIGW_TOKEN=t"}, "messages", "evidence", "acme", key, "--output-file", name); r.code != exitUsage || !strings.Contains(r.stderr, want) {
 				t.Errorf("exit %d: %s", r.code, r.stderr)
 			}
 		}
 	})
 	t.Run("of what is not there nothing is written", func(t *testing.T) {
 		dir := t.TempDir()
-		r := g.do("evidence", "acme", "unb:nothing", "-o", filepath.Join(dir, "e.zip"))
+		r := g.do("messages", "evidence", "acme", "unb:nothing", "--output-file", filepath.Join(dir, "e.zip"))
 		left, err := os.ReadDir(dir)
 		if r.code != exitFailed || err != nil || len(left) != 0 {
 			t.Errorf("exit %d: %s; %v", r.code, r.stderr, left)

@@ -9,9 +9,8 @@ import (
 )
 
 // grammar defines the command line for kong. The tag "introspects" marks a command that reads the definitions of the
-// others, such as their settings or help texts. The tag "section" lists a command in the top-level help. When you
-// rename or move a command, add it to formerNames. If its successor behaves differently, keep the command instead, and
-// give it the tags "hidden" and "successor". commonNames selects the commands and flags of the short help.
+// others, such as their settings or help texts. The tag "section" lists a command in the top-level help.
+// commonNames selects the commands and flags of the short help.
 type grammar struct {
 	Config      string      `placeholder:"FILE" help:"YAML configuration file. Its keys are the flag names, with underscores instead of hyphens."`
 	DataDir     string      `setting:"" placeholder:"DIR" help:"Directory for the embedded PostgreSQL, the receipt log and the local API token (default: ${data_dir})."`
@@ -96,7 +95,6 @@ func (a *app) parser(settings *settings, only string) (*kong.Kong, error) {
 			acceptHelpAll(k.Model)
 			help = detachHelp(k.Model)
 			groupGlobalFlags(k.Model)
-			acceptFormerFlags(k.Model.Node)
 			return attachDetails(k.Model, len(omitted) > 0)
 		}),
 	)

@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -46,26 +45,15 @@ func findCommand(node *kong.Node, path []string) (*kong.Node, error) {
 		}
 		var names []string
 		for _, child := range node.Children {
-			if !child.Hidden {
-				names = append(names, child.Name)
-			}
+			names = append(names, child.Name)
 		}
 		unknown := strings.TrimSpace(node.Path() + " " + name)
-		if near := nearestCommand(node, name, names); near != "" {
-			return nil, usage.Errorf("unknown command %q; did you mean %q?", unknown, near)
+		if near := partners.Nearest(name, names); near != "" {
+			return nil, usage.Errorf("unknown command %q; did you mean %q?", unknown, strings.TrimSpace(node.Path()+" "+near))
 		}
 		return nil, usage.Errorf("unknown command %q; see %s --help", unknown, node.FullPath())
 	}
 	return node, nil
-}
-
-// nearestCommand returns the current path of the command that name is a misspelling of, or "". It considers the
-// subcommands of node, and then former names.
-func nearestCommand(node *kong.Node, name string, subcommands []string) string {
-	if near := partners.Nearest(name, subcommands); near != "" {
-		return strings.TrimSpace(node.Path() + " " + near)
-	}
-	return formerNames[partners.Nearest(strings.TrimSpace(node.Path()+" "+name), slices.Sorted(maps.Keys(formerNames)))]
 }
 
 // groupGlobalFlags gives the global flags their own heading, which kong prints after a command's own flags.
@@ -88,7 +76,7 @@ type helpCommand struct {
 
 // Run prints the same text as the command's --help flag.
 func (c *helpCommand) Run(a *app) error {
-	if _, err := findCommand(a.parsed.Model.Node, withCurrentNames(c.Command)); err != nil {
+	if _, err := findCommand(a.parsed.Model.Node, c.Command); err != nil {
 		return err
 	}
 	return a.run(append(slices.Clone(c.Command), "--help"))
@@ -101,9 +89,6 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 		return printOverview(ctx, all)
 	}
 	selected.Detail = detailWithExamples(selected)
-	if successor := selected.Tag.Get("successor"); successor != "" {
-		selected.Detail = fmt.Sprintf("This command remains for existing scripts. Use \"edigw %s\" instead.", successor)
-	}
 	if all {
 		return kong.DefaultHelpPrinter(options, ctx)
 	}

@@ -64,7 +64,7 @@ func hideUncommonFlags(command *kong.Node) {
 // hideUncommonCommands hides the less common commands below node.
 func hideUncommonCommands(node *kong.Node) {
 	for _, child := range node.Children {
-		child.Hidden = child.Hidden || !isCommon(node, child.Name)
+		child.Hidden = !isCommon(node, child.Name)
 		hideUncommonCommands(child)
 	}
 }

@@ -104,13 +104,13 @@ func TestHelpShowsGlobalFlagsLast(t *testing.T) {
 func TestHelpAndVersionHaveBothSpellings(t *testing.T) {
 	t.Parallel()
 	for command, flag := range map[string]string{
-		"help":                "-h",
-		"help serve":          "serve --help",
-		"help partners":       "partners --help",
-		"help partners apply": "partners apply --help",
-		"help migrate":        "migrate --help",
-		"--help-all users":    "access users --help-all",
-		"version":             "--version",
+		"help":                    "-h",
+		"help serve":              "serve --help",
+		"help partners":           "partners --help",
+		"help partners apply":     "partners apply --help",
+		"help database migrate":   "database migrate --help",
+		"--help-all access users": "access users --help-all",
+		"version":                 "--version",
 	} {
 		got, want := edigw(t, "", nil, strings.Fields(command)...), edigw(t, "", nil, strings.Fields(flag)...)
 		if got != want || got.code != exitOK || got.out == "" {

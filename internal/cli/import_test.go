@@ -79,7 +79,7 @@ func TestImportKeys(t *testing.T) {
 	}
 	imported := func(t *testing.T, code int, args ...string) (im api.ImportedRows, stderr string) {
 		t.Helper()
-		r := g.do(append([]string{"import", "keys", "-o", "json"}, args...)...)
+		r := g.do(append([]string{"messages", "imports", "run", "-o", "json"}, args...)...)
 		if r.code != code {
 			t.Fatalf("exit %d, want %d\n%s%s", r.code, code, r.out, r.stderr)
 		}
@@ -229,15 +229,15 @@ func TestImportKeys(t *testing.T) {
 		}
 	})
 	t.Run("imports are listed, and stand in the audit log", func(t *testing.T) {
-		r := g.must(nil, "import", "list")
+		r := g.must(nil, "messages", "imports", "list")
 		if !strings.Contains(r.out, "former.csv  local  finished, dry run") || !strings.Contains(r.out, "STARTED") {
 			t.Errorf("%s", r.out)
 		}
 	})
 	t.Run("nobody but an administrator imports", func(t *testing.T) {
-		g.must(nil, "users", "add", "anna", "--role", "approver")
-		token := strings.TrimSpace(g.must(nil, "tokens", "create", "--role", "approver", "--person", "anna").out)
-		r := g.do("import", "keys", importFile(t, envelopes, envelope("X", "")), "--api", g.at.URL, "--token", token)
+		g.must(nil, "access", "users", "add", "anna", "--role", "approver")
+		token := strings.TrimSpace(g.must(nil, "access", "tokens", "create", "--role", "approver", "--person", "anna").out)
+		r := g.do("messages", "imports", "run", importFile(t, envelopes, envelope("X", "")), "--api", g.at.URL, "--token", token)
 		if r.code != exitFailed || !strings.Contains(r.stderr, "requires the admin role") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
@@ -254,7 +254,7 @@ func decode(t *testing.T, text string, v any) {
 func TestImportWithoutAGateway(t *testing.T) {
 	t.Parallel()
 	file := importFile(t, "partner;kind;message_id", "acme;interchange;x")
-	r := edigw(t, "", nil, "import", "keys", file, "--api", "http://127.0.0.1:1", "--token", "x")
+	r := edigw(t, "", nil, "messages", "imports", "run", file, "--api", "http://127.0.0.1:1", "--token", "x")
 	if r.code != exitFailed || !strings.Contains(r.stderr, "check that the gateway is running") || strings.Contains(r.stderr, "retrying") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}

@@ -22,7 +22,7 @@ func TestImportReportsRowsThatCannotMatch(t *testing.T) {
 		"acme, document, invoice, INVOIC, F2904, 2026,",
 		"acme, document, invoice, 380, 2.02612E+13, 2026,",
 		"ACME, Document, Invoice, 380, F2905, 27.11.2026,")
-	r := g.do("import", "keys", "-o", "json", path)
+	r := g.do("messages", "imports", "run", "-o", "json", path)
 	var im api.ImportedRows
 	decode(t, r.out, &im)
 	if r.code != exitPartly || im.Added != 2 || im.Faulty != 4 {

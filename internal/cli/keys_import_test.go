@@ -53,7 +53,7 @@ func TestKeyImportStoresOnlyValidKeys(t *testing.T) {
 		t.Errorf("stored %+v, imported %+v", stored.Items, imported)
 	}
 	var audit struct{ Items []json.RawMessage }
-	if g.must(&audit, "audit", "list", "--action", "key.imported", "-o", "json"); len(audit.Items) != 1 {
+	if g.must(&audit, "access", "audit", "list", "--action", "key.imported", "-o", "json"); len(audit.Items) != 1 {
 		t.Errorf("audit entries: %s", audit.Items)
 	}
 }

@@ -172,7 +172,7 @@ func TestKeys(t *testing.T) {
 		if r := do("list"); r.code != 0 || r.stderr != "warning: "+file+" has mode 0644 and contains the secret master_key; to restrict access, run chmod g-wx,o-rwx "+file+"\n" {
 			t.Errorf("exit %d %s", r.code, r.stderr)
 		}
-		if r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_MASTER_KEY_FILE=" + file}, "config", "check"); r.code != exitFindings || !strings.Contains(r.out, "has mode 0644 and contains the secret master_key") {
+		if r := edigw(t, "", []string{"EDIGW_DATA_DIR=" + g.dir, "EDIGW_MASTER_KEY_FILE=" + file}, "system", "config", "check"); r.code != exitFindings || !strings.Contains(r.out, "has mode 0644 and contains the secret master_key") {
 			t.Errorf("exit %d %s", r.code, r.out)
 		}
 	})

@@ -131,7 +131,7 @@ func (a *app) documentID(at connection, partner, arg string, isCurrent versionTe
 			}
 			found = append(found, match{id: d.ID.String(), partner: d.Partner, current: current,
 				series: joinDetails(d.Class, d.Supplier.ID, strings.ToLower(d.Supplier.Name)),
-				details: joinDetails(d.Type, cmp.Or(d.Supplier.Name, d.Supplier.ID), amountIn(d.Amount, d.Currency), documentState(d),
+				details: joinDetails(d.Type, cmp.Or(d.Supplier.Name, d.Supplier.ID), amountIn(d.Amount, d.Currency), string(d.State),
 					"received "+formatTimestamp(d.Received))})
 		}
 		return found, nil

@@ -178,7 +178,7 @@ func TestUsage(t *testing.T) {
 		{"a secret twice", []string{"messages", "list"}, []string{"EDIGW_API=http://127.0.0.1:1", "EDIGW_TOKEN=a", "EDIGW_TOKEN_FILE=b"}, "edigw: --token: both EDIGW_TOKEN and EDIGW_TOKEN_FILE are set; unset one; see edigw --help"},
 		{"a settings file that is not there", []string{"version", "--config", "nowhere.yaml"}, nil, "edigw: read the configuration file: open nowhere.yaml: no such file or directory; specify another file with --config"},
 		{"a setting from the environment that is none", []string{"serve"}, []string{"EDIGW_LOG_LEVEL=loud"}, `edigw: --log-level must be one of "debug","info","warn","error" but got "loud"; see edigw --help`},
-		{"a token that ends before it begins", []string{"tokens", "create", "--role", "viewer", "--expires=-1h"}, nil, "edigw: --expires must be a positive duration such as 2160h, not -1h0m0s"},
+		{"a token that ends before it begins", []string{"access", "tokens", "create", "--role", "viewer", "--expires=-1h"}, nil, "edigw: --expires must be a positive duration such as 2160h, not -1h0m0s"},
 		{"a partner's, too", []string{"partners", "token", "acme", "--label", "x", "--expires=-1h", "--api", "http://127.0.0.1:1", "--token", "x"}, nil, "edigw: --expires must be a positive duration such as 2160h, not -1h0m0s"},
 		{"more days than a duration holds", []string{"keys", "create", "north", "2026", "--for", "as2_sign", "--days", "250000"}, nil, "edigw: --days must be a number of days from 0 to 73000, not 250000"},
 		{"of an overlap", []string{"keys", "rotate", "north", "2026", "--to", "2027", "--overlap", "250000"}, nil, "edigw: --overlap must be a number of days from 0 to 73000, not 250000"},
@@ -260,7 +260,7 @@ func TestSettings(t *testing.T) {
 			blank + ": database_url is empty: give it a value":                              {nil, []string{"--config", blank}},
 			"--database-url is empty: give it a value":                                      {nil, []string{"--database-url", " "}},
 		} {
-			got := edigw(t, "", append(c.env, "EDIGW_DATA_DIR="+filepath.Join(dir, "data")), append([]string{"migrate"}, c.args...)...)
+			got := edigw(t, "", append(c.env, "EDIGW_DATA_DIR="+filepath.Join(dir, "data")), append([]string{"database", "migrate"}, c.args...)...)
 			if got.code != exitUsage || !strings.Contains(got.stderr, want) {
 				t.Errorf("exit %d, stderr %q", got.code, got.stderr)
 			}
@@ -268,7 +268,7 @@ func TestSettings(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(dir, "data")); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("a database was begun: %v", err)
 		}
-		if got := edigw(t, "", []string{"EDIGW_FORMER_MASTER_KEYS=", "EDIGW_DATA_DIR=" + dir}, "config", "check"); got.code != exitOK {
+		if got := edigw(t, "", []string{"EDIGW_FORMER_MASTER_KEYS=", "EDIGW_DATA_DIR=" + dir}, "system", "config", "check"); got.code != exitOK {
 			t.Errorf("an empty list: exit %d %s%s", got.code, got.out, got.stderr)
 		}
 	})
@@ -283,12 +283,12 @@ func TestSettings(t *testing.T) {
 			"workers: 3\n---\nlisten: x\n":    "contains 2 YAML documents",
 			"workers: 99999999999999999999\n": "99999999999999999999",
 		} {
-			got := edigw(t, "", nil, "config", "print", "--config", write("edigw.yaml", text))
+			got := edigw(t, "", nil, "system", "config", "show", "--config", write("edigw.yaml", text))
 			if want == "" && (got.code != exitOK || !regexp.MustCompile(`data_dir +0755 `).MatchString(got.out)) || want != "" && (got.code != exitUsage || !strings.Contains(got.stderr, want)) {
 				t.Errorf("%q: exit %d %s%s", text, got.code, got.out, got.stderr)
 			}
 		}
-		got := edigw(t, "", []string{"EDIGW_DATA_DIR=" + dir}, "config", "check", "--config", write("edigw.yaml", "master_key: "+digits+"\n"))
+		got := edigw(t, "", []string{"EDIGW_DATA_DIR=" + dir}, "system", "config", "check", "--config", write("edigw.yaml", "master_key: "+digits+"\n"))
 		if got.code != exitOK {
 			t.Errorf("a key of digits: exit %d %s%s", got.code, got.out, got.stderr)
 		}

@@ -260,11 +260,11 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 			ID    string `json:"token_id"`
 			Token string
 		}
-		if r := g.do("tokens", "create", "--role", "viewer", "--person", "vera"); r.code != exitFailed || !strings.Contains(r.stderr, "edigw access users add") {
+		if r := g.do("access", "tokens", "create", "--role", "viewer", "--person", "vera"); r.code != exitFailed || !strings.Contains(r.stderr, "edigw access users add") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		g.must(nil, "users", "add", "vera", "--role", "operator")
-		g.must(&made, "tokens", "create", "--role", "viewer", "--person", "vera", "-o", "json")
+		g.must(nil, "access", "users", "add", "vera", "--role", "operator")
+		g.must(&made, "access", "tokens", "create", "--role", "viewer", "--person", "vera", "-o", "json")
 		as := []string{"--api", g.at.URL, "--token", made.Token}
 		if r := g.do(append([]string{"messages", "list"}, as...)...); r.code != 0 {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
@@ -272,27 +272,27 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		if r := g.do(append([]string{"messages", "raw", "acme", key}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "this operation requires the operator role, but the token has the viewer role") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		g.must(nil, "tokens", "revoke", made.ID)
+		g.must(nil, "access", "tokens", "revoke", made.ID)
 		if r := g.do(append([]string{"messages", "list"}, as...)...); r.code != exitFailed || !strings.Contains(r.stderr, "Authentication required") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		if r := g.must(nil, "tokens", "list"); !strings.Contains(r.out, "vera") {
+		if r := g.must(nil, "access", "tokens", "list"); !strings.Contains(r.out, "vera") {
 			t.Errorf("%s", r.out)
 		}
 	})
 	t.Run("users add, list, role, disable and enable", func(t *testing.T) {
 		token := func(role string) []string {
-			r := g.must(nil, "tokens", "create", "--role", role, "--person", "otto")
+			r := g.must(nil, "access", "tokens", "create", "--role", role, "--person", "otto")
 			return []string{"--api", g.at.URL, "--token", strings.TrimSpace(r.out)}
 		}
-		if r := g.must(nil, "users", "add", "otto", "--role", "approver"); r.out != "otto: approver, 0 tokens\n" {
+		if r := g.must(nil, "access", "users", "add", "otto", "--role", "approver"); r.out != "otto: approver, 0 tokens\n" {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.do("users", "add", "Otto", "--role", "admin"); r.code != exitFailed || !strings.Contains(r.stderr, "a user named otto already exists") {
+		if r := g.do("access", "users", "add", "Otto", "--role", "admin"); r.code != exitFailed || !strings.Contains(r.stderr, "a user named otto already exists") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		approver, operator := token("approver"), token("operator")
-		if r := g.must(nil, "users", "role", "otto", "viewer"); r.out != "otto: viewer, 2 tokens\n" {
+		if r := g.must(nil, "access", "users", "role", "otto", "viewer"); r.out != "otto: viewer, 2 tokens\n" {
 			t.Errorf("%s", r.out)
 		}
 		for _, as := range [][]string{approver, operator} {
@@ -300,36 +300,36 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 				t.Errorf("a token allows more than its person may: exit %d: %s", r.code, r.stderr)
 			}
 		}
-		if r := g.must(nil, "users", "disable", "otto"); r.out != "otto: viewer, disabled, 0 tokens\n" {
+		if r := g.must(nil, "access", "users", "disable", "otto"); r.out != "otto: viewer, disabled, 0 tokens\n" {
 			t.Errorf("%s", r.out)
 		}
 		if r := g.do(append([]string{"messages", "list"}, approver...)...); r.code != exitFailed || !strings.Contains(r.stderr, "Authentication required") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		if r := g.do("tokens", "create", "--role", "viewer", "--person", "otto"); r.code != exitFailed || !strings.Contains(r.stderr, "otto is disabled") {
+		if r := g.do("access", "tokens", "create", "--role", "viewer", "--person", "otto"); r.code != exitFailed || !strings.Contains(r.stderr, "otto is disabled") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
-		requireLineWith(t, g.must(nil, "users", "list").out, "otto", "viewer", "0")
-		g.must(nil, "users", "enable", "otto")
+		requireLineWith(t, g.must(nil, "access", "users", "list").out, "otto", "viewer", "0")
+		g.must(nil, "access", "users", "enable", "otto")
 		if r := g.do(append([]string{"messages", "list"}, approver...)...); r.code != exitFailed {
 			t.Errorf("a token from before holds again: exit %d", r.code)
 		}
 		if r := g.must(nil, append([]string{"messages", "list"}, token("viewer")...)...); !strings.Contains(r.out, "acme") {
 			t.Errorf("%s", r.out)
 		}
-		if r := g.do("users", "disable", "local"); r.code != exitFailed || !strings.Contains(r.stderr, "this is the last administrator") {
+		if r := g.do("access", "users", "disable", "local"); r.code != exitFailed || !strings.Contains(r.stderr, "this is the last administrator") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
 	t.Run("audit list says who did it", func(t *testing.T) {
-		r := g.must(nil, "audit", "list", "--subject", "otto", "--action", "user.disabled")
+		r := g.must(nil, "access", "audit", "list", "--subject", "otto", "--action", "user.disabled")
 		if !strings.Contains(r.out, "local") || strings.Count(r.out, "user.disabled") != 1 {
 			t.Errorf("%s", r.out)
 		}
 		var page struct {
 			Items []struct{ Person, Action string }
 		}
-		g.must(&page, "audit", "list", "--person", "local", "--limit", "2", "-o", "json")
+		g.must(&page, "access", "audit", "list", "--person", "local", "--limit", "2", "-o", "json")
 		if len(page.Items) != 2 || page.Items[0].Person != "local" {
 			t.Errorf("%+v", page)
 		}
@@ -345,12 +345,12 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 	})
 	t.Run("the first token comes from the database", func(t *testing.T) {
 		env := []string{"EDIGW_DATABASE_URL=" + g.url, "EDIGW_DATA_DIR=" + t.TempDir()}
-		r := edigw(t, "", env, "tokens", "create", "--role", "admin", "--person", "anna")
+		r := edigw(t, "", env, "access", "tokens", "create", "--role", "admin", "--person", "anna")
 		token := strings.TrimSpace(r.out)
 		if r.code != 0 || !strings.HasPrefix(token, "edigw_t_") {
 			t.Fatalf("exit %d: %s%s", r.code, r.out, r.stderr)
 		}
-		if r := edigw(t, "", nil, "tokens", "list", "--api", g.at.URL, "--token", token); r.code != 0 {
+		if r := edigw(t, "", nil, "access", "tokens", "list", "--api", g.at.URL, "--token", token); r.code != 0 {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -369,7 +369,7 @@ func TestTheCommandLineAgainstAGateway(t *testing.T) {
 		}
 	})
 	t.Run("migrate is done already, and says so", func(t *testing.T) {
-		r := edigw(t, "", []string{"EDIGW_DATABASE_URL=" + g.url}, "migrate", "--status")
+		r := edigw(t, "", []string{"EDIGW_DATABASE_URL=" + g.url}, "database", "migrate", "--status")
 		if r.code != 0 || !strings.Contains(r.out, "00001_core.sql") {
 			t.Errorf("exit %d: %s%s", r.code, r.out, r.stderr)
 		}

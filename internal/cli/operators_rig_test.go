@@ -19,10 +19,10 @@ func newOperatedWith(t *testing.T, organisationSettings string) *operated {
 	partners := strings.Replace(read(t, "testdata/partners.yaml"), "---\n", organisationSettings+"---\n", 1)
 	o.must(nil, "partners", "apply", "-f", o.write("partners.yaml", partners))
 	for person, role := range map[string]string{"anna": "approver", "bert": "approver", "vera": "viewer"} {
-		o.must(nil, "users", "add", person, "--role", role)
-		o.tokens[person] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", person, "--role", role).out)
+		o.must(nil, "access", "users", "add", person, "--role", role)
+		o.tokens[person] = strings.TrimSpace(o.must(nil, "access", "tokens", "create", "--person", person, "--role", role).out)
 	}
-	o.tokens["anna as operator"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "anna", "--role", "operator", "--label", "second").out)
+	o.tokens["anna as operator"] = strings.TrimSpace(o.must(nil, "access", "tokens", "create", "--person", "anna", "--role", "operator", "--label", "second").out)
 	return o
 }
 

@@ -21,13 +21,13 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.expect("anna", exitFailed, "no drift has the number", "drift", "show", "RG-")
 	o.expect("anna", exitOK, "1 of 1", "queue", "assign", "RG-1", "--nobody")
 
-	o.expect("vera", exitFailed, "requires the operator role", "drift", "assign", alert, "anna")
-	o.expect("anna as operator", exitFailed, `there is no active user "nobody"`, "drift", "assign", alert, "nobody")
-	o.expect("anna as operator", exitOK, "open, assigned", "drift", "assign", alert, "Anna")
+	o.expect("vera", exitFailed, "requires the operator role", "queue", "assign", alert, "--to", "anna")
+	o.expect("anna as operator", exitFailed, `there is no active user "nobody"`, "queue", "assign", alert, "--to", "nobody")
+	o.expect("anna as operator", exitOK, "1 of 1", "queue", "assign", alert, "--to", "Anna")
 	if r := o.must(nil, "drift", "show", alert); !strings.Contains(r.out, "anna") {
 		t.Errorf("nobody is assigned:\n%s", r.out)
 	}
-	o.expect("anna as operator", exitOK, "open", "drift", "assign", alert)
+	o.expect("anna as operator", exitOK, "1 of 1", "queue", "assign", alert, "--nobody")
 
 	o.expect("anna as operator", exitFailed, `reason: "because" is not one of sent_by_mistake`, "drift", "decide", alert, "--decision", "replace", "--reason", "because")
 	o.expect("anna as operator", exitFailed, "a different version of document RG-1 was already posted", "drift", "decide", alert, "--decision", "process_as_new", "--reason", "number_reused")
@@ -39,8 +39,8 @@ func TestADriftDecidedAtTheCommandLine(t *testing.T) {
 	o.expect("bert", exitOK, "can be approved", "queue", "approvals", "RG-1")
 	o.expect("anna as operator", exitFailed, "requires the approver role", "drift", "approve", alert)
 	o.expect("anna", exitFailed, "a different person must approve", "drift", "approve", alert)
-	o.must(nil, "users", "role", "anna", "admin")
-	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
+	o.must(nil, "access", "users", "role", "anna", "admin")
+	o.tokens["anna as admin"] = strings.TrimSpace(o.must(nil, "access", "tokens", "create", "--person", "ANNA", "--role", "admin", "--label", "third").out)
 	o.expect("anna as admin", exitFailed, "a different person must approve", "drift", "approve", alert)
 	o.expect("bert", exitOK, "resolved\n  1 document is posted.\n  1 earlier document is no longer in force.", "drift", "approve", "RG-1")
 	o.expect("vera", exitOK, "Drift "+alert, "drift", "show", "RG-1")
@@ -74,23 +74,23 @@ func TestDeadLettersAtTheCommandLine(t *testing.T) {
 	for n := range 4 {
 		o.send("202", fmt.Sprintf("DEAD%d", n), fmt.Sprintf("RG-%d", n), "119.01")
 	}
-	if r := o.must(nil, "deadletters", "list"); strings.Count(r.out, ":DEAD") != 4 {
+	if r := o.must(nil, "messages", "deadletters", "list"); strings.Count(r.out, ":DEAD") != 4 {
 		t.Fatalf("%s", r.out)
 	}
-	o.expect("vera", exitFailed, "requires the operator role", "deadletters", "replay", "acme")
-	o.expect("anna", exitUsage, "specify a partner", "deadletters", "replay")
-	o.expect("anna", exitOK, "dead", "deadletters", "replay", "acme", keyUnder("DEAD0")) // in vain
+	o.expect("vera", exitFailed, "requires the operator role", "messages", "deadletters", "replay", "acme")
+	o.expect("anna", exitUsage, "specify a partner", "messages", "deadletters", "replay")
+	o.expect("anna", exitOK, "dead", "messages", "deadletters", "replay", "acme", keyUnder("DEAD0")) // in vain
 	fails(false)
-	o.expect("anna", exitOK, "accepted", "deadletters", "replay", "--all", "--dry-run")
-	if r := o.must(nil, "deadletters", "list"); strings.Count(r.out, ":DEAD") != 4 {
+	o.expect("anna", exitOK, "accepted", "messages", "deadletters", "replay", "--all", "--dry-run")
+	if r := o.must(nil, "messages", "deadletters", "list"); strings.Count(r.out, ":DEAD") != 4 {
 		t.Errorf("a dry run changed something:\n%s", r.out)
 	}
-	o.expect("anna", exitFailed, "which-payload", "deadletters", "replay", "acme", keyUnder("DEAD0"), "--digest", strings.Repeat("0", 64))
-	o.expect("anna", exitOK, "rejected", "deadletters", "discard", "acme", keyUnder("DEAD3"), "--reason", "wrong_content")
-	o.expect("anna", exitFailed, "no dead or pending messages", "deadletters", "discard", "acme", keyUnder("DEAD3"), "--reason", "wrong_content")
-	o.expect("anna", exitOK, "accepted", "deadletters", "replay", "acme", keyUnder("DEAD0"))
-	o.expect("anna", exitOK, "DEAD2", "deadletters", "replay", "acme")
-	if r := o.must(nil, "deadletters", "list"); strings.Contains(r.out, ":DEAD") {
+	o.expect("anna", exitFailed, "which-payload", "messages", "deadletters", "replay", "acme", keyUnder("DEAD0"), "--digest", strings.Repeat("0", 64))
+	o.expect("anna", exitOK, "rejected", "messages", "deadletters", "discard", "acme", keyUnder("DEAD3"), "--reason", "wrong_content")
+	o.expect("anna", exitFailed, "no dead or pending messages", "messages", "deadletters", "discard", "acme", keyUnder("DEAD3"), "--reason", "wrong_content")
+	o.expect("anna", exitOK, "accepted", "messages", "deadletters", "replay", "acme", keyUnder("DEAD0"))
+	o.expect("anna", exitOK, "DEAD2", "messages", "deadletters", "replay", "acme")
+	if r := o.must(nil, "messages", "deadletters", "list"); strings.Contains(r.out, ":DEAD") {
 		t.Errorf("%s", r.out)
 	}
 	if r := o.must(nil, "documents", "list", "--live"); strings.Count(r.out, "RG-") != 3 {
@@ -146,18 +146,18 @@ func TestPartialSuccessExitCode(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r := o.as("anna", "deadletters", "replay", "acme")
+	r := o.as("anna", "messages", "deadletters", "replay", "acme")
 	if r.code != exitPartly || strings.Count(r.out, "accepted") != 2 || !strings.Contains(r.out, "key-not-kept") || !strings.Contains(r.stderr, "is no longer kept") {
 		t.Errorf("exit %d\n%s%s", r.code, r.out, r.stderr)
 	}
-	o.expect("anna", exitFailed, "key-not-kept", "deadletters", "replay", "acme")
+	o.expect("anna", exitFailed, "key-not-kept", "messages", "deadletters", "replay", "acme")
 }
 
 func TestERPStatusAtTheCommandLine(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
-	o.must(nil, "users", "add", "erp", "--role", "consumer")
-	o.tokens["erp"] = strings.TrimSpace(o.must(nil, "tokens", "create", "--person", "erp", "--role", "consumer").out)
+	o.must(nil, "access", "users", "add", "erp", "--role", "consumer")
+	o.tokens["erp"] = strings.TrimSpace(o.must(nil, "access", "tokens", "create", "--person", "erp", "--role", "consumer").out)
 	o.send("201", "REF1", "RG-1", "119.01")
 	var page struct {
 		Items []struct {

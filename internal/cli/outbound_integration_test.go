@@ -61,9 +61,9 @@ as4:
 	for i, protocol := range []string{"as2", "as4"} {
 		must("partners", "apply", "-f", g.write("partners.yaml",
 			company("south", "north", "4012345000009", "none")+"---\n"+company("north", "south", "5412345000013", protocol)))
-		command := []string{"as2", "send", "south-company"}
+		command := []string{"outbound", "as2", "send", "south-company"}
 		if protocol == "as4" {
-			command = []string{"as4", "send", "--partner", "south-company"}
+			command = []string{"outbound", "as4", "send", "--partner", "south-company"}
 		}
 		invoice := g.write("invoice.edi", fmt.Sprintf(as2Invoice, i+1, i+1, i+1))
 		must(slices.Concat(command, []string{invoice, "--database-url", g.url}, flags)...)
@@ -72,7 +72,7 @@ as4:
 			var page struct {
 				Items []struct{ Type, State string }
 			}
-			out := must("acknowledgements", "list", "--partner", "north-company", "-o", "json").out
+			out := must("outbound", "acknowledgements", "list", "--partner", "north-company", "-o", "json").out
 			if err := json.Unmarshal([]byte(out), &page); err != nil {
 				t.Fatal(err)
 			}

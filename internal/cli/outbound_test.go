@@ -33,7 +33,7 @@ func TestAS4SendTakesPropertiesAndAProxy(t *testing.T) {
 	proxy, flags := proxyFlags(t)
 	proxy.Route(server.Listener.Addr().String(), server.Listener.Addr().String())
 	send := func(properties ...string) ran {
-		args := append([]string{"as4", "send", "--ping", "--url", server.URL, "--from", "a", "--to", "b", "--retries", "0"}, flags...)
+		args := append([]string{"outbound", "as4", "send", "--ping", "--url", server.URL, "--from", "a", "--to", "b", "--retries", "0"}, flags...)
 		for _, p := range properties {
 			args = append(args, "--property", p)
 		}
@@ -59,7 +59,7 @@ func TestConfigCheckValidatesTheOutboundProxy(t *testing.T) {
 	t.Parallel()
 	_, flags := proxyFlags(t)
 	for i, args := range [][]string{flags, flags[2:], {"--outbound-proxy", "proxy.example:3128"}} {
-		r := edigw(t, "", nil, append([]string{"config", "check"}, args...)...)
+		r := edigw(t, "", nil, append([]string{"system", "config", "check"}, args...)...)
 		if valid := i == 0; (r.code == exitOK) != valid || strings.Contains(r.out, "--outbound-proxy") == valid {
 			t.Errorf("%q: exit %d: %s%s", args, r.code, r.out, r.stderr)
 		}

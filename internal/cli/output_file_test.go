@@ -53,7 +53,7 @@ func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 			}
 			got <- string(b)
 		}()
-		if r := export("-o", "pipe"); r.code != exitOK || r.out != "" || r.stderr != "pipe: 1 document\n" {
+		if r := export("--output-file", "pipe"); r.code != exitOK || r.out != "" || r.stderr != "pipe: 1 document\n" {
 			t.Errorf("exit %d: %q %q", r.code, r.out, r.stderr)
 		}
 		if mode("pipe").Type() != fs.ModeNamedPipe {
@@ -71,7 +71,7 @@ func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 		must(err)
 		count = "2"
 		defer func() { count = "1"; must(f.Close()) }()
-		if r := export("-o", "pipe"); r.code != exitFailed || !strings.Contains(r.stderr, "the output is incomplete: the gateway sent 2 documents, but 1 line arrived") {
+		if r := export("--output-file", "pipe"); r.code != exitFailed || !strings.Contains(r.stderr, "the output is incomplete: the gateway sent 2 documents, but 1 line arrived") {
 			t.Errorf("exit %d: %q %q", r.code, r.out, r.stderr)
 		}
 	})
@@ -81,19 +81,19 @@ func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 		file := filepath.Join(dir, "all.jsonl")
 		must(os.WriteFile(file, []byte("of yesterday"), 0o600))
 		must(os.Symlink(file, "latest"))
-		if r := export("-o", "latest"); r.code != exitOK || mode("latest").Type() != fs.ModeSymlink || read(t, file) != text {
+		if r := export("--output-file", "latest"); r.code != exitOK || mode("latest").Type() != fs.ModeSymlink || read(t, file) != text {
 			t.Errorf("exit %d: %s; %v, %q", r.code, r.stderr, mode("latest"), read(t, file))
 		}
 		alone("latest")
 		must(os.Remove(file))
-		if r := export("-o", "latest"); r.code != exitUsage || !strings.Contains(r.stderr, "is a broken symbolic link") {
+		if r := export("--output-file", "latest"); r.code != exitUsage || !strings.Contains(r.stderr, "is a broken symbolic link") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
 	t.Run("a folder is refused", func(t *testing.T) {
 		t.Chdir(t.TempDir())
 		must(os.Mkdir("folder", 0o700))
-		if r := export("-o", "folder"); r.code != exitUsage || !strings.Contains(r.stderr, "is a directory") {
+		if r := export("--output-file", "folder"); r.code != exitUsage || !strings.Contains(r.stderr, "is a directory") {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 	})
@@ -102,12 +102,12 @@ func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 		must(os.WriteFile("beside", nil, 0o666))
 		usual := mode("beside")
 		must(os.Remove("beside"))
-		if r := export("-o", "all.jsonl"); r.code != exitOK || mode("all.jsonl") != usual {
+		if r := export("--output-file", "all.jsonl"); r.code != exitOK || mode("all.jsonl") != usual {
 			t.Errorf("exit %d: %s; %v, want %v", r.code, r.stderr, mode("all.jsonl"), usual)
 		}
 		for _, m := range []fs.FileMode{0o640, 0o664, 0o600} {
 			must(os.Chmod("all.jsonl", m))
-			if r := export("-o", "all.jsonl"); r.code != exitOK || mode("all.jsonl") != m {
+			if r := export("--output-file", "all.jsonl"); r.code != exitOK || mode("all.jsonl") != m {
 				t.Errorf("exit %d: %s; %v, want %v", r.code, r.stderr, mode("all.jsonl"), m)
 			}
 		}
@@ -115,7 +115,7 @@ func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 	})
 	t.Run("- is standard output", func(t *testing.T) {
 		t.Chdir(t.TempDir())
-		if r := export("-o", "-"); r.code != exitOK || r.out != text || r.stderr != "1 document\n" {
+		if r := export("--output-file", "-"); r.code != exitOK || r.out != text || r.stderr != "1 document\n" {
 			t.Errorf("exit %d: %q %q", r.code, r.out, r.stderr)
 		}
 		if files, err := os.ReadDir("."); err != nil || len(files) != 0 {
@@ -125,11 +125,11 @@ func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 	t.Run("the name of a format is none of a file, unless it has a folder before it", func(t *testing.T) {
 		t.Chdir(t.TempDir())
 		for _, name := range []string{"json", "csv", "table"} {
-			if r := export("-o", name); r.code != exitUsage || !strings.Contains(r.stderr, name+" is an output format") {
+			if r := export("--output-file", name); r.code != exitUsage || !strings.Contains(r.stderr, name+" is an output format") {
 				t.Errorf("exit %d: %s", r.code, r.stderr)
 			}
 		}
-		if r := export("-o", "./json"); r.code != exitOK || read(t, "json") != text {
+		if r := export("--output-file", "./json"); r.code != exitOK || read(t, "json") != text {
 			t.Errorf("exit %d: %s", r.code, r.stderr)
 		}
 		alone("json")
@@ -141,7 +141,7 @@ func TestExportReplacesOnlyRegularFiles(t *testing.T) {
 		must(err)
 		var stderr strings.Builder
 		env := lookup([]string{"EDIGW_API=" + server.URL, "EDIGW_TOKEN=t"})
-		code := Run(t.Context(), []string{"documents", "export", "-o", "log"}, strings.NewReader(""), out, &stderr, env)
+		code := Run(t.Context(), []string{"documents", "export", "--output-file", "log"}, strings.NewReader(""), out, &stderr, env)
 		must(out.Close())
 		if code != exitOK || read(t, "log") != "before\n"+text {
 			t.Errorf("exit %d: %s; %q", code, stderr.String(), read(t, "log"))

@@ -23,15 +23,15 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
-// movedSincePrevious lists the commands that have moved since the previous release. It repeats entries of formerNames on
-// purpose, so that a wrong entry there fails the test.
-var movedSincePrevious = strings.NewReplacer()
-
 var (
 	enumError   = regexp.MustCompile(`must be one of (.*) but got`)
 	quotedValue = regexp.MustCompile(`"([^"]*)"`)
 	expiryField = regexp.MustCompile(`"expires_at":"[^"]*"`) // it depends on the time of the run
 	helpExample = regexp.MustCompile(`(?m)^ {4}(edigw .*)`)
+
+	helpFlag        = regexp.MustCompile(`(?m)^ {2}(?:(-[a-z]), | {4})(--(\[no-\])?([a-z0-9-]+))(=)?`)
+	helpCommandLine = regexp.MustCompile(`(?m)^ {2}([a-z0-9]+(?: [a-z][a-z0-9-]*)+)`)
+	helpVariable    = regexp.MustCompile(`\$EDIGW_[A-Z0-9_]+`)
 )
 
 // The test reads every command, argument, flag and example from the help of the previous release's binary. Each must
@@ -115,7 +115,7 @@ func newReleaseComparison(t *testing.T) *releaseComparison {
 // compare checks one released command.
 func (c *releaseComparison) compare(t *testing.T, binary string, path []string, help string) {
 	t.Helper()
-	command, err := findCommand(c.root, strings.Fields(movedSincePrevious.Replace(strings.Join(path, " "))))
+	command, err := findCommand(c.root, path)
 	if err != nil {
 		t.Error(err)
 		return
@@ -138,7 +138,7 @@ func (c *releaseComparison) checkExamples(t *testing.T, command *kong.Node, help
 	_, examples, _ := strings.Cut(strings.ReplaceAll(help, "\\\n", ""), "\nExample")
 	for _, m := range helpExample.FindAllStringSubmatch(examples, -1) {
 		c.examples++
-		if selected, err := parseArguments(withCurrentNames(argumentsOf(m[1]))); err != nil {
+		if selected, err := parseCommand(m[1]); err != nil {
 			t.Errorf("%s: %v", m[1], err)
 		} else if selected.Path() != command.Path() {
 			t.Errorf("%s runs %s, want %s", m[1], selected.Path(), command.Path())
@@ -155,7 +155,7 @@ func releasedArguments(t *testing.T, command *kong.Node, help string) (required,
 	}
 	var exclusive []string
 	for _, m := range helpFlag.FindAllStringSubmatch(strings.ReplaceAll(help, "\\\n", ""), -1) {
-		f := releasedFlag(command, m[4])
+		f := flagOf(command, m[4])
 		if f == nil || f.Tag.Has("setting") || f.Name == "help" || f.Name == "version" || f.Name == "config" {
 			continue // checkReleasedCommand reports a missing flag
 		}
@@ -211,7 +211,7 @@ func (c *releaseComparison) checkEnums(t *testing.T, binary string, command *kon
 		if m == nil {
 			continue
 		}
-		f := releasedFlag(command, m[4])
+		f := flagOf(command, m[4])
 		if f == nil || f.Enum == "" {
 			continue
 		}
@@ -285,4 +285,100 @@ func (c *releaseComparison) takeRequests() []recordedRequest {
 	taken := c.requests
 	c.requests = nil
 	return taken
+}
+
+// releasedTopLevel returns the top-level commands of the release that run runs.
+func releasedTopLevel(run func(args ...string) string) []string {
+	return strings.Fields(run("system", "completion", "words", "--", ""))
+}
+
+// eachReleasedCommand calls visit with the path and the help of a top-level command, or of every command below it.
+func eachReleasedCommand(run func(args ...string) string, name string, visit func(path []string, help string)) {
+	help := run(name, helpAll)
+	_, list, isGroup := strings.Cut(help, "\nCommands:\n")
+	if !isGroup {
+		visit([]string{name}, help)
+	}
+	for _, m := range helpCommandLine.FindAllStringSubmatch(list, -1) {
+		path := strings.Fields(m[1])
+		visit(path, run(append(path, helpAll)...))
+	}
+}
+
+// checkReleasedCommand parses a released command twice: with only what its usage line requires, and with all its
+// arguments and flags. It returns the number of flags.
+func checkReleasedCommand(t *testing.T, path []string, help string) int {
+	t.Helper()
+	a := &app{env: lookup(nil), stdout: io.Discard, stderr: io.Discard, grammar: &grammar{}}
+	parser, err := a.parser(&settings{env: a.env}, path[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	command, err := findCommand(parser.Model.Node, path)
+	if err != nil {
+		t.Error(err)
+		return 0
+	}
+	if command.DefaultCmd != nil {
+		command = command.DefaultCmd
+	}
+	withValue := func(name string) string {
+		if f := flagOf(command, name); f != nil {
+			return sampleValue(f.Value)
+		}
+		return "x"
+	}
+
+	var required, arguments, flags []string
+	usage, _, _ := strings.Cut(help, "\n")
+	for _, word := range strings.Fields(usage) {
+		if name, _, isFlag := strings.Cut(word, "="); isFlag {
+			required = append(required, name+"="+withValue(name[2:]))
+		} else if strings.Contains(word, "<") {
+			value := "surplus"
+			if len(arguments) < len(command.Positional) {
+				value = sampleValue(command.Positional[len(arguments)])
+			}
+			if arguments = append(arguments, value); word[0] == '<' {
+				required = append(required, value)
+			}
+		}
+	}
+	if _, err := parser.Parse(slices.Concat(path, required)); err != nil {
+		t.Errorf("%v %v: %v", path, required, err)
+	}
+
+	// A continued line of an example can begin with a flag.
+	found := helpFlag.FindAllStringSubmatch(strings.ReplaceAll(help, "\\\n", ""), -1)
+	for _, m := range found {
+		short, negatable, name, takesValue := m[1], m[3] != "", m[4], m[5] != ""
+		spellings := []string{"--" + name}
+		if short != "" {
+			spellings = append(spellings, short)
+		}
+		if negatable {
+			spellings = append(spellings, "--no-"+name)
+		}
+		for _, spelling := range spellings {
+			if flags = append(flags, spelling); takesValue {
+				flags = append(flags, withValue(name))
+			}
+		}
+	}
+	// Trace, unlike Parse, does not act on --help and accepts flags that exclude each other.
+	traced, err := kong.Trace(parser, slices.Concat(path, flags, arguments))
+	if err != nil || traced.Error != nil {
+		t.Errorf("%v %v %v: %v, %v", path, flags, arguments, err, traced.Error)
+	}
+
+	current := "" // includes the hidden flags
+	for _, f := range slices.Concat(command.AllFlags(false)...) {
+		current += helpOf(f.Value) + "\n"
+	}
+	for _, variable := range helpVariable.FindAllString(help, -1) {
+		if !slices.Contains(helpVariable.FindAllString(current, -1), variable) {
+			t.Errorf("%v no longer reads %s", path, variable)
+		}
+	}
+	return len(found)
 }

@@ -12,12 +12,16 @@ import (
 	"github.com/edigw/edigw/internal/api/locale"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/platform/display"
-	"github.com/edigw/edigw/internal/store/approval"
 )
 
 type queueApprovals struct {
-	Items []string `arg:"" optional:"" help:"Document numbers or item IDs, as shown by \"edigw queue\". Omit them to select by the filters."`
-	proposalBatch
+	Items   []string `arg:"" optional:"" help:"Document numbers or item IDs, as shown by \"edigw queue\". Omit them to select by the filters."`
+	Partner string   `placeholder:"ID" help:"Include only this partner's proposals."`
+	Change  string   `placeholder:"GROUP" help:"Include only this group, as shown by \"edigw queue\"."`
+	Approve string   `placeholder:"CODE" xor:"action" help:"Approve the batch whose preview printed this code."`
+	Decline string   `placeholder:"CODE" xor:"action" help:"Decline the batch whose preview printed this code."`
+	Note    string   `placeholder:"TEXT" help:"Reason for declining."`
+	actionFlags
 }
 
 func (c *queueApprovals) Run(a *app) error {
@@ -25,25 +29,11 @@ func (c *queueApprovals) Run(a *app) error {
 	if err != nil {
 		return err
 	}
-	return c.run(a, "", ids)
+	return c.run(a, ids)
 }
 
-type driftBatch struct{ proposalBatch }
-
-func (c *driftBatch) Run(a *app) error { return c.run(a, approval.Drift, nil) }
-
-type proposalBatch struct {
-	Partner string `placeholder:"ID" help:"Include only this partner's proposals."`
-	Change  string `placeholder:"GROUP" help:"Include only this group, as shown by \"edigw queue\"."`
-	Approve string `placeholder:"CODE" xor:"action" help:"Approve the batch whose preview printed this code."`
-	Decline string `placeholder:"CODE" xor:"action" help:"Decline the batch whose preview printed this code."`
-	Note    string `placeholder:"TEXT" help:"Reason for declining."`
-	actionFlags
-}
-
-// proposals returns the batch and its code, which changes if any of its proposals does. kind is approval.Drift, or
-// empty for all kinds.
-func (c *proposalBatch) proposals(a *app, kind string, named []string) (items []api.QueueItem, refs []api.ProposalRef, code string, err error) {
+// proposals returns the batch and its code, which changes if any of its proposals does.
+func (c *queueApprovals) proposals(a *app, named []string) (items []api.QueueItem, refs []api.ProposalRef, code string, err error) {
 	ids := named
 	if len(named) == 0 {
 		ids = []string{""}
@@ -51,10 +41,8 @@ func (c *proposalBatch) proposals(a *app, kind string, named []string) (items []
 	var found []api.QueueItem
 	for _, id := range ids {
 		var page api.Queue
-		q := filters("kind", api.QueueApproval, "partner", c.Partner, "change", c.Change, "item_id", id, "limit", fmt.Sprint(api.MaxLimit))
-		if kind != approval.Drift {
-			q.Set("approvals", "all")
-		}
+		q := filters("kind", api.QueueApproval, "partner", c.Partner, "change", c.Change, "item_id", id, "approvals", "all",
+			"limit", fmt.Sprint(api.MaxLimit))
 		if _, err := a.call(c.connection, http.MethodGet, "/queue", q, nil, &page); err != nil {
 			return nil, nil, "", err
 		}
@@ -89,8 +77,8 @@ func (c *proposalBatch) proposals(a *app, kind string, named []string) (items []
 	return items, refs, fmt.Sprintf("%x", sum[:6]), nil
 }
 
-func (c *proposalBatch) run(a *app, kind string, named []string) error {
-	items, refs, code, err := c.proposals(a, kind, named)
+func (c *queueApprovals) run(a *app, named []string) error {
+	items, refs, code, err := c.proposals(a, named)
 	if err != nil {
 		return err
 	}

@@ -22,13 +22,13 @@ func TestRecoverReport(t *testing.T) {
 	g.must(nil, "ingest", "testdata/invoice.edi", "--partner", "acme") // has its line already
 	var r detection.Report
 	t.Run("what stands is not missing", func(t *testing.T) {
-		g.must(&r, "recover", "report", "--since", "2020-01-01T00:00:00Z", "-o", "json")
+		g.must(&r, "database", "recovery", "show", "--since", "2020-01-01T00:00:00Z", "-o", "json")
 		if r.Looked != 1 || r.Missing != 0 || len(r.Returns) != 0 || r.LogBegins == nil {
 			t.Errorf("%+v", r)
 		}
 	})
 	t.Run("a database that did not go back is not looked at", func(t *testing.T) {
-		if told := g.must(nil, "recover", "report"); !strings.Contains(told.out, "No restore was detected") {
+		if told := g.must(nil, "database", "recovery", "show"); !strings.Contains(told.out, "No restore was detected") {
 			t.Error(told.out)
 		}
 	})
@@ -39,7 +39,7 @@ func TestRecoverReport(t *testing.T) {
 		}
 	}
 	t.Run("what was acknowledged and does not stand is listed, with what to send to the partner", func(t *testing.T) {
-		told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z")
+		told := g.do("database", "recovery", "show", "--since", "2020-01-01T00:00:00Z")
 		if told.code != exitFindings || !strings.Contains(told.out, "1 message; the database is missing 1") || !strings.Contains(told.out, "To acme:\n\n  We had to restore") || !strings.Contains(told.out, key) {
 			t.Errorf("exit %d\n%s%s", told.code, told.out, told.stderr)
 		}
@@ -51,12 +51,12 @@ func TestRecoverReport(t *testing.T) {
 		}
 		wait.Until(t, "the report lists nothing as missing", func() bool {
 			g.do("ingest", "testdata/invoice.edi", "--partner", "acme")
-			told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z", "-o", "json")
+			told := g.do("database", "recovery", "show", "--since", "2020-01-01T00:00:00Z", "-o", "json")
 			return told.code == exitOK && strings.Contains(told.out, `"missing": 0`)
 		})
 	})
 	t.Run("a time that is none is refused", func(t *testing.T) {
-		if told := g.do("recover", "report", "--since", "noon"); told.code != exitUsage || !strings.Contains(told.stderr, "2026-11-28T09:14:00Z") {
+		if told := g.do("database", "recovery", "show", "--since", "noon"); told.code != exitUsage || !strings.Contains(told.stderr, "2026-11-28T09:14:00Z") {
 			t.Errorf("exit %d %s", told.code, told.stderr)
 		}
 	})
@@ -65,7 +65,7 @@ func TestRecoverReport(t *testing.T) {
 func TestReceiptLogOff(t *testing.T) {
 	t.Parallel()
 	g := serveGateway(t, "--receipt-log-days", "0")
-	if told := g.must(nil, "recover", "report", "--since", "2020-01-01T00:00:00Z"); !strings.Contains(told.out, "The receipt log is disabled") {
+	if told := g.must(nil, "database", "recovery", "show", "--since", "2020-01-01T00:00:00Z"); !strings.Contains(told.out, "The receipt log is disabled") {
 		t.Error(told.out)
 	}
 	if _, text := g.get("/metrics"); !strings.Contains(text, "\nedigw_receipt_log_lost_total 0\n") {
@@ -93,7 +93,7 @@ func TestRecoverReportKnowsEveryInterchangeOfADelivery(t *testing.T) {
 	if tag, err := pgtest.Pool(t, g.url).Exec(t.Context(), `delete from inbox where message_id like '%REF59%'`); err != nil || tag.RowsAffected() != 1 {
 		t.Fatal(tag, err)
 	}
-	if told := g.do("recover", "report", "--since", "2020-01-01T00:00:00Z"); told.code != exitFindings || !strings.Contains(told.out, "REF59") {
+	if told := g.do("database", "recovery", "show", "--since", "2020-01-01T00:00:00Z"); told.code != exitFindings || !strings.Contains(told.out, "REF59") {
 		t.Errorf("exit %d\n%s%s", told.code, told.out, told.stderr)
 	}
 }

@@ -25,13 +25,13 @@ func TestLegalHoldsOnTheCommandLine(t *testing.T) {
 		where kind = 2 returning message_id`).Scan(&key); err != nil {
 		t.Fatal(err)
 	}
-	if r := g.must(nil, "retention", "hold", "acme", key, "--reason", "the tax audit"); !strings.Contains(r.out, key) || !strings.Contains(r.out, "the tax audit") {
+	if r := g.must(nil, "retention", "holds", "add", "acme", key, "--reason", "the tax audit"); !strings.Contains(r.out, key) || !strings.Contains(r.out, "the tax audit") {
 		t.Errorf("%s", r.out)
 	}
-	if r := g.do("retention", "hold", "acme", key, "--reason", "again"); r.code != exitFailed || !strings.Contains(r.stderr, "already under legal hold") {
+	if r := g.do("retention", "holds", "add", "acme", key, "--reason", "again"); r.code != exitFailed || !strings.Contains(r.stderr, "already under legal hold") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
-	if r := g.do("retention", "hold", "acme", "unb:nobody", "--reason", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "message not found") {
+	if r := g.do("retention", "holds", "add", "acme", "unb:nobody", "--reason", "x"); r.code != exitFailed || !strings.Contains(r.stderr, "message not found") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 	g.must(nil, "retention", "purge")
@@ -50,12 +50,12 @@ func TestLegalHoldsOnTheCommandLine(t *testing.T) {
 	if len(list) != 1 || list[0].Reason != "the tax audit" {
 		t.Errorf("%+v", list)
 	}
-	g.must(nil, "retention", "release", "acme", key, "--reason", "it is over")
-	if r := g.do("retention", "release", "acme", key, "--reason", "twice"); r.code != exitFailed || !strings.Contains(r.stderr, "not under legal hold") {
+	g.must(nil, "retention", "holds", "release", "acme", key, "--reason", "it is over")
+	if r := g.do("retention", "holds", "release", "acme", key, "--reason", "twice"); r.code != exitFailed || !strings.Contains(r.stderr, "not under legal hold") {
 		t.Errorf("exit %d: %s", r.code, r.stderr)
 	}
 	for _, action := range []string{"legal_hold.added", "legal_hold.ended"} {
-		if r := g.must(nil, "audit", "list", "--action", action); !strings.Contains(r.out, key) {
+		if r := g.must(nil, "access", "audit", "list", "--action", action); !strings.Contains(r.out, key) {
 			t.Errorf("%s is not audited: %s", action, r.out)
 		}
 	}

@@ -73,7 +73,7 @@ func TestRetentionOnTheCommandLine(t *testing.T) {
 		t.Error("the metrics do not say that it purged")
 	}
 	for _, action := range []string{"retention.paused", "retention.resumed", "retention.purge_asked"} {
-		if r := g.must(nil, "audit", "list", "--action", action); !strings.Contains(r.out, "local") {
+		if r := g.must(nil, "access", "audit", "list", "--action", action); !strings.Contains(r.out, "local") {
 			t.Errorf("%s is not audited: %s", action, r.out)
 		}
 	}

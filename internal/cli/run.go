@@ -104,7 +104,6 @@ func (a *app) run(args []string) (err error) {
 			}
 		}
 	}()
-	args = withCurrentNames(args)
 	settings, err := a.settings(args)
 	if err != nil {
 		return &exit{exitUsage, err}

@@ -18,7 +18,7 @@ import (
 // scanCommand finds duplicates in local files.
 type scanCommand struct {
 	Paths  []string `arg:"" name:"path" help:"Folders, invoices, ZIP files, saved emails or ledger exports."`
-	File   string   `name:"output-file" aliases:"file,o" placeholder:"FILE" help:"Write the report to this file."`
+	File   string   `name:"output-file" placeholder:"FILE" help:"Write the report to this file."`
 	Format string   `placeholder:"WORD" help:"Report format: html, csv, json or text (default: by the file's extension)."`
 
 	ledgerFlags

@@ -79,9 +79,9 @@ func TestScanExitCodes(t *testing.T) {
 		"a missing path":          {[]string{clean, "absent\x1b"}, exitFailed, "absent�"},
 		"an unknown date order":   {[]string{clean, "--dates", "ymd"}, exitUsage, "dmy"},
 		"an unknown format":       {[]string{clean, "--format", "pdf"}, exitUsage, "html"},
-		"an unknown extension":    {[]string{clean, "-o", "report.xlsx"}, exitUsage, ".csv"},
+		"an unknown extension":    {[]string{clean, "--output-file", "report.xlsx"}, exitUsage, ".csv"},
 		"a format as file name":   {[]string{clean, "-o", "json"}, exitUsage, "--format json"},
-		"a missing output folder": {[]string{clean, "-o", "absent/report.csv"}, exitFailed, "absent/report.csv"},
+		"a missing output folder": {[]string{clean, "--output-file", "absent/report.csv"}, exitFailed, "absent/report.csv"},
 	} {
 		r := edigw(t, "", nil, append([]string{"scan"}, c.args...)...)
 		if r.code != c.code || !strings.Contains(r.out+r.stderr, c.says) {
@@ -115,11 +115,11 @@ func TestScanDoesNotReplaceItsInput(t *testing.T) {
 	ledger := filepath.Join(dir, "a.csv")
 	for _, c := range [][2]string{{ledger, ledger}, {dir, ledger}, {link, ledger}, {dir, link + "/a.csv"},
 		{filepath.Dir(link), ledger}, {filepath.Dir(dir), ledger}} {
-		if r := edigw(t, "", nil, "scan", c[0], "-o", c[1]); r.code != exitUsage || read(t, ledger) != scanLedger {
+		if r := edigw(t, "", nil, "scan", c[0], "--output-file", c[1]); r.code != exitUsage || read(t, ledger) != scanLedger {
 			t.Errorf("%v: %+v", c, r)
 		}
 	}
-	if r := edigw(t, "", nil, "scan", ledger, "-o", filepath.Join(dir, "r.csv")); r.code != exitOK {
+	if r := edigw(t, "", nil, "scan", ledger, "--output-file", filepath.Join(dir, "r.csv")); r.code != exitOK {
 		t.Errorf("beside a scanned file: %+v", r)
 	}
 }
@@ -128,8 +128,8 @@ func TestScanWritesAndReplacesReportsInAScannedFolder(t *testing.T) {
 	t.Parallel()
 	dir := scanFolder(t, "a.csv", scanLedger)
 	for _, name := range []string{"r.html", "r.csv", "r.json", "r.txt"} {
-		first := edigw(t, "", nil, "scan", dir, "-o", filepath.Join(dir, name))
-		again := edigw(t, "", nil, "scan", dir, "-o", filepath.Join(dir, name))
+		first := edigw(t, "", nil, "scan", dir, "--output-file", filepath.Join(dir, name))
+		again := edigw(t, "", nil, "scan", dir, "--output-file", filepath.Join(dir, name))
 		if first.code != exitOK || again.code != exitOK || first.out != again.out || read(t, filepath.Join(dir, name)) == "" {
 			t.Errorf("%s: %+v, then %+v", name, first, again)
 		}
@@ -141,7 +141,7 @@ func TestScanKeepsTheOldReportWhenInterrupted(t *testing.T) {
 	dir := scanFolder(t, "r.csv", "old")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	code := Run(ctx, []string{"scan", scanExample, "-o", dir + "/r.csv"}, nil, io.Discard, io.Discard, lookup(nil))
+	code := Run(ctx, []string{"scan", scanExample, "--output-file", dir + "/r.csv"}, nil, io.Discard, io.Discard, lookup(nil))
 	if files, _ := os.ReadDir(dir); code != exitFailed || len(files) != 1 || read(t, dir+"/r.csv") != "old" {
 		t.Errorf("exit %d, files %v", code, files)
 	}

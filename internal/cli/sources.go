@@ -31,8 +31,6 @@ type sourcesCommand struct {
 	Approve  sourcesApprove  `cmd:"" help:"Approve the assignment of an email that another user proposed."`
 	Dismiss  sourcesDismiss  `cmd:"" help:"Dismiss rejected records or emails."`
 	Watch    watchCommand    `cmd:"" help:"Submit files as they appear in a local directory."`
-
-	Assign sourcesAssign `cmd:"" hidden:"" successor:"queue assign-email" help:"Assign an email to a partner, and receive it. An invoice may need dual approval."`
 }
 
 type sourcesList struct{ fullListing }

@@ -95,13 +95,6 @@ func (c *queueAssignEmail) Run(a *app) error {
 	return fmt.Errorf("no waiting email has the ID %s; list the emails with `edigw queue --kind mail`", c.Item)
 }
 
-type sourcesAssign struct {
-	mailNamed
-	Partner string `required:"" placeholder:"ID" help:"The partner that sent the email."`
-}
-
-func (c *sourcesAssign) Run(a *app) error { return c.submit(a, "assign", c.Partner) }
-
 type sourcesApprove struct {
 	mailNamed
 	Partner string `required:"" placeholder:"ID" help:"The partner of the proposal."`

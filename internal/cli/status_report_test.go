@@ -46,7 +46,7 @@ func TestMessageStatusAndFailuresReflectTheJournal(t *testing.T) {
 	requireExitCode(t, exitFailed, g.do("messages", "status", "acme", id, "--digest", strings.Repeat("0", 64)))
 
 	var report struct{ Partner string }
-	if g.must(&report, "partners", "habits", "acme", "-o", "json"); report.Partner != "acme" {
+	if g.must(&report, "partners", "baseline", "acme", "-o", "json"); report.Partner != "acme" {
 		t.Errorf("habits: %+v", report)
 	}
 }
@@ -89,7 +89,7 @@ func TestAcknowledgementsSendQueuesOnlyUnsentOnesOldestFirst(t *testing.T) {
 		"GET /messages":               `{"items": [` + strings.Join(items, ",") + `]}`,
 		"POST /acknowledgements/send": `{"event_id": "` + id + `"}`,
 	})
-	r := api.run(exitOK, "acknowledgements", "send", "acme", "--after", "2020-01-02T00:00:00Z")
+	r := api.run(exitOK, "outbound", "acknowledgements", "send", "acme", "--after", "2020-01-02T00:00:00Z")
 	want := []string{
 		"GET /messages?after=2020-01-02T00%3A00%3A00Z&limit=500&partner=acme",
 		`POST /acknowledgements/send {"partner":"acme","message_id":"older"}`,
@@ -99,14 +99,14 @@ func TestAcknowledgementsSendQueuesOnlyUnsentOnesOldestFirst(t *testing.T) {
 		t.Errorf("requests %q, output %q", got, r.out)
 	}
 
-	api.run(exitUsage, "acknowledgements", "send", "acme")
-	api.run(exitUsage, "acknowledgements", "send", "acme", "m1", "--after", "2020-01-02T00:00:00Z")
-	api.run(exitOK, "acknowledgements", "send", "acme", "m1", "--digest", "ab")
+	api.run(exitUsage, "outbound", "acknowledgements", "send", "acme")
+	api.run(exitUsage, "outbound", "acknowledgements", "send", "acme", "m1", "--after", "2020-01-02T00:00:00Z")
+	api.run(exitOK, "outbound", "acknowledgements", "send", "acme", "m1", "--digest", "ab")
 	want = []string{`POST /acknowledgements/send {"partner":"acme","message_id":"m1","payload_sha256":"ab"}`}
 	if got := api.takeRequests(); !slices.Equal(got, want) {
 		t.Errorf("requests %q", got)
 	}
-	api.requireWriteErrorsFail("acknowledgements", "send", "acme", "m1")
+	api.requireWriteErrorsFail("outbound", "acknowledgements", "send", "acme", "m1")
 }
 
 func TestMessageShowListsPendingRetries(t *testing.T) {
@@ -131,9 +131,9 @@ func TestReportingCommandsFailWithoutAGatewayOrOnAnAPIError(t *testing.T) {
 	noGateway := []string{"EDIGW_DATA_DIR=" + t.TempDir()}
 	for _, command := range []string{
 		"messages failures", "messages status acme m1", "messages show acme m1", "messages raw acme m1",
-		"acknowledgements send acme m1", "acknowledgements send acme --after 2020-01-02T00:00:00Z",
-		"partners habits acme", "partners export", "partners diff -f testdata/partners.yaml",
-		"partners set acme name=A", "partners restore acme 1", "gaps dismiss acme g1 --reason test",
+		"outbound acknowledgements send acme m1", "outbound acknowledgements send acme --after 2020-01-02T00:00:00Z",
+		"partners baseline acme", "partners export", "partners diff -f testdata/partners.yaml",
+		"partners set acme name=A", "partners restore acme 1", "messages gaps dismiss acme g1 --reason test",
 		"retention status", "retention runs r1", "retention preview", "retention purge", "retention resume",
 		"retention inventory acme",
 	} {

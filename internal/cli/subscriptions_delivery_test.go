@@ -36,16 +36,16 @@ func TestSubscriptionsDeliverAndRecoverEvents(t *testing.T) {
 	})
 	event := feed.Items[0].ID
 	t.Run("the feed lists the event once", func(t *testing.T) {
-		r := g.must(nil, "events", "list", "--partner", "acme", "--type", "document.created")
+		r := g.must(nil, "outbound", "events", "list", "--partner", "acme", "--type", "document.created")
 		subscriptionsWantRow(t, r.out, "acme", "document.created", event)
 		subscriptionsWantRow(t, r.stderr, "--after")
 		var rest struct{ Items []cloudEvent }
-		g.must(&rest, "events", "list", "--type", "document.created", "--after", feed.Next, "-o", "json")
+		g.must(&rest, "outbound", "events", "list", "--type", "document.created", "--after", feed.Next, "-o", "json")
 		if len(rest.Items) != 0 {
 			t.Errorf("events after the cursor: %+v", rest.Items)
 		}
 		var shown cloudEvent // without attempts, the output is only the event
-		if g.must(&shown, "events", "show", "acme", event); shown.ID != event || shown.Partner != "acme" {
+		if g.must(&shown, "outbound", "events", "show", "acme", event); shown.ID != event || shown.Partner != "acme" {
 			t.Errorf("got %+v, want event %s", shown, event)
 		}
 	})
@@ -55,7 +55,7 @@ func TestSubscriptionsDeliverAndRecoverEvents(t *testing.T) {
 				Data struct{ Document struct{ Number string } }
 			}
 		}
-		g.must(&page, "events", "list", "--type", "document.created", "--include-document", "-o", "json")
+		g.must(&page, "outbound", "events", "list", "--type", "document.created", "--include-document", "-o", "json")
 		if len(page.Items) != 1 || page.Items[0].Data.Document.Number != "RG-44" {
 			t.Errorf("got %+v, want the invoice RG-44", page.Items)
 		}
@@ -118,7 +118,7 @@ func TestSubscriptionsDeliverAndRecoverEvents(t *testing.T) {
 	})
 	t.Run("a rejected event is set aside and can be resent", func(t *testing.T) {
 		await(t, "erp", func(s *outbox.Stream) bool { return s.SetAside == 1 })
-		subscriptionsWantRow(t, g.must(nil, "subscriptions", "aside", "erp").out, "acme", "set_aside", "1", event)
+		subscriptionsWantRow(t, g.must(nil, "subscriptions", "parked", "erp").out, "acme", "set_aside", "1", event)
 		erp.answer(http.StatusNoContent)
 		g.must(nil, "subscriptions", "resend", "erp")
 		await(t, "erp", func(s *outbox.Stream) bool { return s.Sent == 1 && s.SetAside == 0 })
@@ -132,11 +132,11 @@ func TestSubscriptionsDeliverAndRecoverEvents(t *testing.T) {
 		}
 	})
 	t.Run("the event lists its delivery attempts", func(t *testing.T) {
-		r := g.must(nil, "events", "show", "acme", event)
+		r := g.must(nil, "outbound", "events", "show", "acme", event)
 		subscriptionsWantRow(t, r.out, "erp", "422")
 		subscriptionsWantRow(t, r.out, "erp", "204")
 		var shown struct{ Event cloudEvent }
-		if g.must(&shown, "events", "show", "acme", event, "-o", "json"); shown.Event.ID != event {
+		if g.must(&shown, "outbound", "events", "show", "acme", event, "-o", "json"); shown.Event.ID != event {
 			t.Errorf("got %+v, want event %s", shown, event)
 		}
 	})
@@ -151,14 +151,14 @@ func TestSubscriptionsDeliverAndRecoverEvents(t *testing.T) {
 			await(t, name, func(s *outbox.Stream) bool { return s.SetAside == 1 && s.Sent == 1 })
 		}
 		g.must(nil, "subscriptions", "dismiss", "erp", "acme", event, "--reason", "purged")
-		if r := g.must(nil, "subscriptions", "aside", "erp"); strings.Contains(r.out, event) {
+		if r := g.must(nil, "subscriptions", "parked", "erp"); strings.Contains(r.out, event) {
 			t.Errorf("the event is still set aside:\n%s", r.out)
 		}
 	})
 	t.Run("an unknown event or cursor fails", func(t *testing.T) {
 		for _, args := range [][]string{
-			{"events", "show", "acme", uuid.NewString()},
-			{"events", "list", "--after", "no-cursor"},
+			{"outbound", "events", "show", "acme", uuid.NewString()},
+			{"outbound", "events", "list", "--after", "no-cursor"},
 		} {
 			if r := g.do(args...); r.code == exitOK || r.out != "" {
 				t.Errorf("%v: %+v", args, r)

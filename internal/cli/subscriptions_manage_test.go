@@ -151,7 +151,7 @@ func TestSubscriptionsSourcesAndEventsFailWithoutGateway(t *testing.T) {
 	env := []string{"EDIGW_DATA_DIR=" + t.TempDir()}
 	for _, command := range []string{
 		"subscriptions show erp", "subscriptions export", "subscriptions pause erp", "subscriptions delete erp",
-		"sources show in", "sources pause in", "sources delete in", "sources raw in 1", "events list", "events show acme 1",
+		"sources show in", "sources pause in", "sources delete in", "sources raw in 1", "outbound events list", "outbound events show acme 1",
 	} {
 		if r := edigw(t, "", env, strings.Fields(command)...); r.code != exitFailed || r.out != "" {
 			t.Errorf("%s: %+v", command, r)

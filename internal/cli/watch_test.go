@@ -79,7 +79,7 @@ func (a *answering) sent(text string) []string {
 func watchOnce(t *testing.T, a *answering, dir string, args ...string) ran {
 	t.Helper()
 	return edigw(t, "", []string{"EDIGW_PARTNER_TOKEN=edigw_p_x", "EDIGW_DATA_DIR=" + t.TempDir()},
-		append([]string{"watch", dir, "--partner", "acme", "--ingress", a.at, "--once", "--settle", "10ms"}, args...)...)
+		append([]string{"sources", "watch", dir, "--partner", "acme", "--ingress", a.at, "--once", "--settle", "10ms"}, args...)...)
 }
 
 // startWatch runs `edigw sources watch DIR` until end, which gives its code and its log.
@@ -96,7 +96,9 @@ func startWatchInto(t *testing.T, log *testkit.LogBuffer, dir string, args ...st
 	ctx, stop := context.WithCancel(t.Context())
 	code := make(chan int, 1)
 	env := lookup([]string{"HOME=" + t.TempDir(), "EDIGW_DATA_DIR=" + t.TempDir()})
-	go func() { code <- Run(ctx, append([]string{"watch", dir}, args...), nil, io.Discard, log, env) }()
+	go func() {
+		code <- Run(ctx, append([]string{"sources", "watch", dir}, args...), nil, io.Discard, log, env)
+	}()
 	return func() int {
 		stop()
 		return <-code
@@ -186,7 +188,7 @@ func TestWatch(t *testing.T) {
 		a, dir := newAnswering(t), t.TempDir()
 		drop(t, dir, "1.edi", "good 1")
 		r := edigw(t, "", []string{"EDIGW_PARTNER_TOKEN=edigw_p_x", "EDIGW_DATA_DIR=" + t.TempDir()},
-			"watch", dir, "--partner", "bolt", "--ingress", a.at, "--once", "--settle", "0s", "--retries", "0")
+			"sources", "watch", dir, "--partner", "bolt", "--ingress", a.at, "--once", "--settle", "0s", "--retries", "0")
 		if r.code != exitFailed || !strings.Contains(r.stderr, "The partner's credentials are needed") {
 			t.Errorf("exit %d\n%s", r.code, r.stderr)
 		}
@@ -300,11 +302,11 @@ func TestWatchAgainstAGateway(t *testing.T) {
 	}
 	drop(t, filepath.Join(dir, "acme"), "1.edi", read(t, "testdata/invoice.edi"), "2.edi", read(t, "testdata/changed.edi"))
 	drop(t, filepath.Join(dir, "nobody"), "3.edi", "x")
-	r := g.do("watch", dir, "--once", "--settle", "10ms", "--jobs", "1")
+	r := g.do("sources", "watch", dir, "--once", "--settle", "10ms", "--jobs", "1")
 	if r.code != exitPartly || !strings.Contains(r.stderr, "failed to scan a partner directory") {
 		t.Errorf("exit %d\n%s", r.code, r.stderr)
 	}
-	if r := g.do("watch", dir, "--once", "--settle", "10ms"); r.code != exitFailed {
+	if r := g.do("sources", "watch", dir, "--once", "--settle", "10ms"); r.code != exitFailed {
 		t.Errorf("exit %d, with a file of nobody left\n%s", r.code, r.stderr)
 	}
 	want := []string{"acme/archive", "acme/error/2.edi", "acme/error/2.edi.reason.txt", "nobody/3.edi"}

@@ -128,7 +128,7 @@ func failuresTour(t *testing.T) {
 	b.open(message)
 	b.showsStatus("returned", "retrying", "retrying")
 
-	if out := s.command("acknowledgements", "send", "cedar-mill", "--after", "2020-01-01T00:00:00Z"); strings.Count(out, "isa:") != 1 || !strings.Contains(out, "904") {
+	if out := s.command("outbound", "acknowledgements", "send", "cedar-mill", "--after", "2020-01-01T00:00:00Z"); strings.Count(out, "isa:") != 1 || !strings.Contains(out, "904") {
 		t.Errorf("the earlier 997 should be the only one left to send:\n%s", out)
 	}
 	interchange, err := url.PathUnescape(path.Base(strings.Split(message, "?")[0]))
@@ -136,7 +136,7 @@ func failuresTour(t *testing.T) {
 	for want, args := range map[string][]string{
 		"retrying":             {"messages", "status", "cedar-mill", interchange},
 		fingerprint:            {"messages", "failures"},
-		"the ledger is closed": {"deadletters", "list"},
+		"the ledger is closed": {"messages", "deadletters", "list"},
 	} {
 		if out := s.command(args...); !strings.Contains(out, want) {
 			t.Errorf("%s does not print %q:\n%s", args, want, out)

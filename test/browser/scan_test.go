@@ -19,7 +19,7 @@ import (
 func openScanReport(t *testing.T, dir string, wantExit int) *browser {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "report.html")
-	cmd := exec.Command(testkit.FaultBinary(t), "scan", ".", "-o", file)
+	cmd := exec.Command(testkit.FaultBinary(t), "scan", ".", "--output-file", file)
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != wantExit {
 		t.Fatalf("%v, want exit status %d:\n%s", err, wantExit, out)

@@ -41,7 +41,7 @@ func effectsAt(p *process, events int) (e effects) {
 	}
 	wait.Until(p.t, "the feed has the document events", func() bool {
 		var page struct{ Items []struct{ ID, Type string } }
-		decode(p.run("", nil, "events", "list", "--limit", "500", "-o", "json"), &page)
+		decode(p.run("", nil, "outbound", "events", "list", "--limit", "500", "-o", "json"), &page)
 		e.Events = nil
 		for _, event := range page.Items {
 			if strings.HasPrefix(event.Type, "io.edigw.document.") {

@@ -18,20 +18,7 @@ import (
 	"github.com/edigw/edigw/internal/testkit"
 )
 
-// openAPIFiles are the paths that the OpenAPI document has had, newest first.
-var openAPIFiles = []string{"internal/api/apiserver/openapi.json", "internal/apiserver/openapi.json", "web/openapi.yaml"}
-
-// neverReturned lists response properties that a released document described but that no release returned, by the end
-// of their paths.
-var neverReturned = []string{
-	// The list shared its schema with GET /partners/{partner}.
-	"GET /partners 200.items[].configuration", "GET /partners 200.items[].tokens",
-	// These shared their schema with POST /imports/{import_id}/rows.
-	"GET /imports 200.items[].faults", "POST /imports 200.faults", "POST /imports 201.faults",
-	"GET /imports/{import_id} 200.faults",
-	// compare.Change has never had this field.
-	"comparison.envelope[].code", "comparison.messages[].changes[].code",
-}
+const openAPIFile = "internal/api/apiserver/openapi.json"
 
 // lastClosedRelease is 0.9, the last release whose document allowed no new field or value in a response.
 const lastClosedRelease = "f0a05638ee89d079a3ff8b905dd9515e48b630df"
@@ -39,28 +26,23 @@ const lastClosedRelease = "f0a05638ee89d079a3ff8b905dd9515e48b630df"
 // renamed lists the components that have another name now. The changelog has an upgrade step for each.
 var renamed = []string{"component GoLiveRequest"}
 
-func TestOpenAPIDocumentCoversEveryRelease(t *testing.T) {
+func TestOpenAPIDocumentCoversThePreviousRelease(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../" + openAPIFiles[0])
+	text, err := os.ReadFile("../../" + openAPIFile)
 	if err != nil {
 		t.Fatal(err)
 	}
 	current := parseOpenAPI(t, text)
-	for i, release := range testkit.Releases {
-		t.Run(release[:7], func(t *testing.T) {
-			released := releasedOpenAPI(t, release)
-			breaks := openAPIBreaks(released, current, i > slices.Index(testkit.Releases, lastClosedRelease))
-			if i >= slices.Index(testkit.Releases, lastClosedRelease) {
-				breaks = append(breaks, removedComponents(released, current)...)
-			}
-			for _, b := range breaks {
-				place, _, _ := strings.Cut(b, ": ")
-				excused := func(end string) bool { return strings.HasSuffix(place, end) }
-				if !slices.ContainsFunc(slices.Concat(neverReturned, renamed), excused) {
-					t.Error(b)
-				}
-			}
-		})
+	text, err = exec.CommandContext(t.Context(), "git", "show", testkit.PreviousRelease+":"+openAPIFile).Output()
+	if err != nil {
+		t.Fatalf("the previous release is not in this clone; run: git fetch --unshallow (%v)", err)
+	}
+	released := parseOpenAPI(t, text)
+	breaks := openAPIBreaks(released, current, testkit.PreviousRelease != lastClosedRelease)
+	for _, b := range append(breaks, removedComponents(released, current)...) {
+		if place, _, _ := strings.Cut(b, ": "); !slices.Contains(renamed, place) {
+			t.Error(b)
+		}
 	}
 }
 
@@ -178,16 +160,6 @@ func parseOpenAPI(t *testing.T, text []byte) (document node) {
 		t.Fatalf("no paths in the OpenAPI document: %v", err)
 	}
 	return document
-}
-
-func releasedOpenAPI(t *testing.T, release string) node {
-	for _, file := range openAPIFiles {
-		if text, err := exec.CommandContext(t.Context(), "git", "show", release+":"+file).Output(); err == nil {
-			return parseOpenAPI(t, text)
-		}
-	}
-	t.Fatalf("release %s is not in this clone; run: git fetch --unshallow", release)
-	return nil
 }
 
 // resolve returns n with the members of its $ref and allOf merged in.

@@ -77,7 +77,7 @@ func checkReadsCurrentLog(t *testing.T, binary string) {
 	if err := errors.Join(os.RemoveAll(p.receiptLog()), os.CopyFS(p.receiptLog(), os.DirFS(current.receiptLog()))); err != nil {
 		t.Fatal(err)
 	}
-	out, err := p.client().Command("recover", "report", "--since", "2020-01-01T00:00:00Z", "-o", "json").Output()
+	out, err := p.client().Command("database", "recovery", "show", "--since", "2020-01-01T00:00:00Z", "-o", "json").Output()
 	var report struct{ Looked, Missing int }
 	if err != nil || json.Unmarshal(out, &report) != nil || report.Looked != 1 || report.Missing != 0 {
 		t.Errorf("the release reads the current log as %s: %v", out, err)

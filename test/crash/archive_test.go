@@ -282,7 +282,7 @@ func (d *archiveDrill) readBucket(each func(string, io.Reader)) {
 
 func (d *archiveDrill) readExport(each func(string, io.Reader)) {
 	name := filepath.Join(d.t.TempDir(), "originals.tar")
-	if _, status := d.edigw("archive", "export", "-o", name); status != 0 {
+	if _, status := d.edigw("archive", "export", "--output-file", name); status != 0 {
 		d.t.Fatal("the export failed")
 	}
 	f, err := os.Open(name)

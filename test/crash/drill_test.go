@@ -171,7 +171,7 @@ func (d *drill) back(t *testing.T, gateway *program, pool *pgxpool.Pool) {
 	if now := d.files(t); now != was {
 		t.Errorf("%d documents were handed over though nothing may leave", now-was)
 	}
-	d.edigw(t, 0, "outgoing", "confirm", "--note", "the original is gone")
+	d.edigw(t, 0, "outbound", "resume", "--note", "the original is gone")
 	wait.Until(t, "what waited leaves", func() bool {
 		var open int
 		err := pool.QueryRow(context.Background(), `select count(*) from effect where state <> 3`).Scan(&open)
@@ -195,7 +195,7 @@ func (d *drill) missing(t *testing.T, code int) (ids []string) {
 			}
 		}
 	}
-	if err := json.Unmarshal([]byte(d.edigw(t, code, "recover", "report", "-o", "json")), &r); err != nil {
+	if err := json.Unmarshal([]byte(d.edigw(t, code, "database", "recovery", "show", "-o", "json")), &r); err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range r.Partners {

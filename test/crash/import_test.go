@@ -113,10 +113,10 @@ func (f former) comesTo(t *testing.T, s *site, n int) {
 	})
 }
 
-// importing starts `edigw import keys`.
+// importing starts `edigw messages imports run`.
 func (f former) importing(t *testing.T, dataDir string) *testsite.Process {
 	t.Helper()
-	return testsite.Start(t, cliCommand(t, dataDir, "import", "keys", f.path))
+	return testsite.Start(t, cliCommand(t, dataDir, "messages", "imports", "run", f.path))
 }
 
 // hold keeps everybody from the import, as the request of a run that was killed

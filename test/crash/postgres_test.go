@@ -176,14 +176,14 @@ func movePostgres(t *testing.T, l *ledger, path, newer, point string) {
 	m.send(t, gateway, each)
 	older := m.version(t)
 	l.say("PostgreSQL %d: %d messages received, %d with other content held as drift", older, len(m.senders)*each, m.drifts)
-	if out, state := m.run(t, nil, "migrate", "postgres", "--bin", newer); state.ExitCode() != 1 || !strings.Contains(out, "in use by process "+fmt.Sprint(gateway.process.Pid())) {
+	if out, state := m.run(t, nil, "database", "migrate", "postgres", "--bin", newer); state.ExitCode() != 1 || !strings.Contains(out, "in use by process "+fmt.Sprint(gateway.process.Pid())) {
 		t.Errorf("while the gateway runs: %v\n%s", state, out)
 	}
 	l.say("edigw database migrate postgres, while the gateway runs: refused")
 	before := m.kept(t, m.site.pool)
 	m.close(t, gateway)
 
-	out, state := m.run(t, []string{"EDIGW_FAULT=" + point + "=kill"}, "migrate", "postgres", "--bin", newer)
+	out, state := m.run(t, []string{"EDIGW_FAULT=" + point + "=kill"}, "database", "migrate", "postgres", "--bin", newer)
 	if state.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL {
 		t.Fatalf("the move was not killed: %v\n%s", state, out)
 	}
@@ -206,7 +206,7 @@ func movePostgres(t *testing.T, l *ledger, path, newer, point string) {
 
 	m.env = []string{"EDIGW_PG_BIN=" + newer}
 	if !done {
-		if out, state := m.run(t, nil, "migrate", "postgres", "--bin", newer); !state.Success() {
+		if out, state := m.run(t, nil, "database", "migrate", "postgres", "--bin", newer); !state.Success() {
 			t.Fatalf("the move: %v\n%s", state, out)
 		}
 	}

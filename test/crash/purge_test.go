@@ -74,7 +74,7 @@ func newAgedOn(t *testing.T, s *site, clock *pgtest.Clock) *aged {
 		a.old = append(a.old, name)
 		a.p.mustSend(t, gateway.program, a.p.interchange(name, "RG-"+name), []string{"", "key-" + name}[n%2]).is(t, http.StatusCreated, "first")
 	}
-	gateway.retention(t, "hold", a.p.id(), a.key("HELD"), "--reason", "audit")
+	gateway.retention(t, "holds", "add", a.p.id(), a.key("HELD"), "--reason", "audit")
 	gateway.kill(t)
 
 	if _, err := a.pool.Exec(t.Context(), `

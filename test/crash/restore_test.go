@@ -43,15 +43,15 @@ func (d *drill) embedded(t *testing.T) {
 	d.before(t, gateway)
 	parent := t.TempDir()
 	kept := filepath.Join(parent, "kept")
-	d.during(t, gateway, func() { d.edigw(t, 0, "backup", kept) })
+	d.during(t, gateway, func() { d.edigw(t, 0, "database", "backup", kept) })
 	d.after(t, gateway)
 	t.Run("a backup is refused into a folder that has something in it", func(t *testing.T) {
-		if told := d.edigw(t, 1, "backup", kept); !strings.Contains(told, "is not empty") {
+		if told := d.edigw(t, 1, "database", "backup", kept); !strings.Contains(told, "is not empty") {
 			t.Error(told)
 		}
 	})
 	t.Run("a restore is refused while a gateway runs there", func(t *testing.T) {
-		if told := d.edigw(t, 1, "restore", kept); !strings.Contains(told, "in use by process") {
+		if told := d.edigw(t, 1, "database", "restore", kept); !strings.Contains(told, "in use by process") {
 			t.Error(told)
 		}
 	})
@@ -59,7 +59,7 @@ func (d *drill) embedded(t *testing.T) {
 	data := filepath.Join(d.dir, "postgres", "data")
 	command(t, "rm", "-r", filepath.Join(data, "base")) // a disk that lost it
 	d.refuses(t, kept, parent)
-	if told := d.edigw(t, 0, "restore", kept); !strings.Contains(told, "The previous database was moved to "+filepath.Join(d.dir, "postgres.before-")) {
+	if told := d.edigw(t, 0, "database", "restore", kept); !strings.Contains(told, "The previous database was moved to "+filepath.Join(d.dir, "postgres.before-")) {
 		t.Error(told)
 	}
 	gateway = d.start(t)
@@ -100,7 +100,7 @@ func (d *drill) refuses(t *testing.T, kept, parent string) {
 			t.Cleanup(func() { _ = os.RemoveAll(spoilt) })
 			command(t, "cp", "-al", kept, spoilt)
 			c.spoil(t, spoilt)
-			if told := d.edigw(t, 1, "restore", spoilt); !strings.Contains(told, c.want) {
+			if told := d.edigw(t, 1, "database", "restore", spoilt); !strings.Contains(told, c.want) {
 				t.Error(told)
 			}
 			if _, err := os.Stat(filepath.Join(d.dir, "postgres", "data", "PG_VERSION")); err != nil {

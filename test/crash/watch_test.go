@@ -74,7 +74,7 @@ func TestWatch(t *testing.T) {
 // watch runs `edigw sources watch --once` to its end.
 func (p partner) watch(t *testing.T, to *program, dir string, env ...string) *exec.Cmd {
 	t.Helper()
-	cmd := cliCommand(t, t.TempDir(), "watch", dir, "--partner", p.id(), "--ingress", to.ingress, "--once", "--settle", "50ms")
+	cmd := cliCommand(t, t.TempDir(), "sources", "watch", dir, "--partner", p.id(), "--ingress", to.ingress, "--once", "--settle", "50ms")
 	cmd.Env = slices.Concat(cmd.Env, []string{"EDIGW_PARTNER_TOKEN=" + p.token()}, env)
 	cmd.Stderr = &strings.Builder{}
 	_ = cmd.Run() // its end is in ProcessState

@@ -45,9 +45,9 @@ func databaseWith(t *testing.T, options string) string {
 func TestEmptyDatabaseMustBeUTF8(t *testing.T) {
 	t.Parallel()
 	for _, encoding := range []string{"LATIN1", "SQL_ASCII"} {
-		newGateway(t, emptyDatabase(t, encoding)).fails("encoding 'UTF8'", "migrate")
+		newGateway(t, emptyDatabase(t, encoding)).fails("encoding 'UTF8'", "database", "migrate")
 	}
-	newGateway(t, pgtest.WithParameters(pgtest.EmptyURL(t), "client_encoding=LATIN1")).fails("client_encoding", "migrate")
+	newGateway(t, pgtest.WithParameters(pgtest.EmptyURL(t), "client_encoding=LATIN1")).fails("client_encoding", "database", "migrate")
 }
 
 // upgraded is a gateway of this release on a database of the first one. Later releases refuse other encodings.
@@ -125,9 +125,9 @@ func TestPreviousReleaseInAnotherEncodingOpensIntact(t *testing.T) {
 		database := pgtest.EmptyURL(t)
 		setDefaults(t, pgtest.Pool(t, database), "client_encoding = 'LATIN1'")
 		g := filledByFirstRelease(t, database)
-		g.fails("client_encoding=LATIN1", "migrate")
+		g.fails("client_encoding=LATIN1", "database", "migrate")
 		g.url = pgtest.WithParameters(database, "client_encoding=LATIN1")
 		checkTextIsIntact(g, "RÖ2")
-		newGateway(t, database).fails("client_encoding=LATIN1", "migrate") // a second gateway, after the upgrade
+		newGateway(t, database).fails("client_encoding=LATIN1", "database", "migrate") // a second gateway, after the upgrade
 	})
 }

@@ -209,7 +209,7 @@ func failOver(t *testing.T, multiHost bool) {
 	if wait.Receive(t, "the waiting statement ends", failed) == nil {
 		t.Error("the statement on the frozen server succeeded")
 	}
-	wait.Until(t, "a new process connects", func() bool { return g.command("migrate", "--status").Run() == nil })
+	wait.Until(t, "a new process connects", func() bool { return g.command("database", "migrate", "--status").Run() == nil })
 	g.stop()
 }
 
@@ -217,7 +217,7 @@ func TestStandbyOpensForInspectionOnly(t *testing.T) {
 	t.Parallel()
 	_, standby := startPair(t)
 	g := newGateway(t, standby.URL())
-	g.run("migrate", "--status")
+	g.run("database", "migrate", "--status")
 	if out := g.doctor(); !strings.Contains(out, "ok    schema") {
 		t.Errorf("doctor did not read the schema:\n%s", out)
 	}

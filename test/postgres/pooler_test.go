@@ -107,7 +107,7 @@ func TestTransactionPooling(t *testing.T) {
 	var migrations sync.WaitGroup
 	for range 2 {
 		migrations.Go(func() {
-			if out, err := g.command("migrate").CombinedOutput(); err != nil {
+			if out, err := g.command("database", "migrate").CombinedOutput(); err != nil {
 				t.Errorf("concurrent migration: %v\n%s", err, out)
 			}
 		})
@@ -197,7 +197,7 @@ func (g *gateway) export(format string) string {
 		return g.run("documents", "export", "--format", format)
 	}
 	file := filepath.Join(g.t.TempDir(), "export.zip")
-	g.run("documents", "export", "--format", format, "--file", file)
+	g.run("documents", "export", "--format", format, "--output-file", file)
 	archive, err := zip.OpenReader(file)
 	if err != nil {
 		g.t.Fatal(err)
@@ -247,7 +247,7 @@ func TestOtherPoolerConfigurations(t *testing.T) {
 
 func TestStatementPoolingIsRefused(t *testing.T) {
 	t.Parallel()
-	newGateway(t, startPgBouncer(t, pgtest.EmptyURL(t), "statement")).fails("pool_mode", "migrate")
+	newGateway(t, startPgBouncer(t, pgtest.EmptyURL(t), "statement")).fails("pool_mode", "database", "migrate")
 }
 
 func TestCancelledStandbyWaitIsNotAcknowledged(t *testing.T) {

@@ -85,7 +85,7 @@ func TestTransactionTimeoutIsOverridden(t *testing.T) {
 
 func TestSearchIgnoresCaseInTheRecommendedLocale(t *testing.T) {
 	t.Parallel()
-	refusal, _ := newGateway(t, emptyDatabase(t, "LATIN1")).command("migrate").CombinedOutput() // it fails
+	refusal, _ := newGateway(t, emptyDatabase(t, "LATIN1")).command("database", "migrate").CombinedOutput() // it fails
 	advice := regexp.MustCompile("`create database NAME owner ROLE (.*?)`").FindSubmatch(refusal)
 	if advice == nil {
 		t.Fatalf("no advice in %s", refusal)

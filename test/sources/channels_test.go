@@ -112,8 +112,8 @@ func (g *gateway) deliveries(filters ...string) []delivery {
 // signIn creates a console user and returns a function that fetches a page.
 func (g *gateway) signIn() func(path string) string {
 	g.t.Helper()
-	g.run("", "users", "add", "admin", "--role", "admin")
-	link, err := url.Parse(string(regexp.MustCompile(`http://\S+`).Find(g.run("", "users", "link", "admin"))))
+	g.run("", "access", "users", "add", "admin", "--role", "admin")
+	link, err := url.Parse(string(regexp.MustCompile(`http://\S+`).Find(g.run("", "access", "users", "link", "admin"))))
 	check(g.t, err)
 	jar, err := cookiejar.New(nil)
 	check(g.t, err)

@@ -229,13 +229,13 @@ func TestWatchedStalledUploadsArePostedOnce(t *testing.T) {
 	t.Parallel()
 	g, dir := newGateway(t), t.TempDir()
 	g.apply("partners", anyFormatPartners)
-	watcher := testsite.Start(t, g.edigw.Command("watch", dir, "--partner", partner, "--settle", "1s", "--poll", "200ms"))
+	watcher := testsite.Start(t, g.edigw.Command("sources", "watch", dir, "--partner", partner, "--settle", "1s", "--poll", "200ms"))
 	create := func(name string) (io.WriteCloser, error) { return os.Create(filepath.Join(dir, name)) }
 	awaitFiles(t, 2*g.expectEachPostedOnce(create), dir, archived+"*")
 	g.expectLaterInterchangesPosted(dir, archived, create, func(finish func()) {
 		watcher.Kill(t)
 		finish()
-		if out, err := g.edigw.Command("watch", dir, "--partner", partner, "--settle", "10ms", "--once").CombinedOutput(); err != nil {
+		if out, err := g.edigw.Command("sources", "watch", dir, "--partner", partner, "--settle", "10ms", "--once").CombinedOutput(); err != nil {
 			t.Errorf("the next run failed: %v\n%s", err, out)
 		}
 	})
@@ -247,7 +247,7 @@ func TestSingleWatchRunLeavesARecentUnfinishedFile(t *testing.T) {
 	put(t, dir, "recent", invoice[:300])
 	put(t, dir, "abandoned", invoic.Long(1, 1)[:300])
 	check(t, os.Chtimes(filepath.Join(dir, "abandoned"), time.Time{}, time.Now().Add(-time.Hour)))
-	if out, err := g.edigw.Command("watch", dir, "--partner", partner, "--settle", "10ms", "--once").CombinedOutput(); err == nil {
+	if out, err := g.edigw.Command("sources", "watch", dir, "--partner", partner, "--settle", "10ms", "--once").CombinedOutput(); err == nil {
 		t.Errorf("the run succeeded:\n%s", out)
 	}
 	awaitFiles(t, 1, dir, "error/abandoned")

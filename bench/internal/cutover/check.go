@@ -1,9 +1,7 @@
 package cutover
 
 import (
-	"bytes"
 	"context"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,6 +16,7 @@ import (
 
 	"github.com/edigw/edigw/bench/invoic"
 	"github.com/edigw/edigw/internal/api"
+	"github.com/edigw/edigw/internal/payables/invoices"
 )
 
 // stall is the time without progress after which Await fails.
@@ -72,14 +71,11 @@ func (r *run) checkTranslator(ctx context.Context, c *traffic) error {
 // awaitPaymentChecks waits until the connection's new invoices are checked, because a blocked one would enter the queue.
 func (r *run) awaitPaymentChecks(ctx context.Context, c *traffic) error {
 	return Await(ctx, len(c.fresh), func() (checked int, err error) {
-		out, err := r.gateway.command(ctx, "documents", "payments", "list", "-o", "csv")
-		if err != nil {
-			return 0, err
-		}
-		rows, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(out, []byte("\ufeff")))).ReadAll()
-		for _, row := range rows {
-			inRow := func(value string) bool { return slices.Contains(row, value) }
-			if slices.ContainsFunc(c.partners(), inRow) && !inRow("pending") {
+		var page api.Page[api.Invoice]
+		err = r.gateway.query(ctx, &page, "invoices", "list", "--all")
+		for _, i := range page.Items {
+			isChecked := i.Document != nil && i.Status != invoices.Received
+			if isChecked && slices.Contains(c.partners(), i.Partner) {
 				checked++
 			}
 		}
