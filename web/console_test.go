@@ -54,7 +54,7 @@ func TestSignIn(t *testing.T) {
 		return r.browse("", "POST", "/sign-in", url.Values{"person": {"p. viewer"}, "password": {password}, "next": {next}})
 	}
 	t.Run("it leads to no other site", func(t *testing.T) {
-		for next, want := range map[string]string{"/drift?state=open": "/drift?state=open", "//evil.example": "/", `/\evil.example`: "/", "/\t/evil.example": "/", "https://evil.example": "/"} {
+		for next, want := range map[string]string{"/queue?kind=drift": "/queue?kind=drift", "//evil.example": "/", `/\evil.example`: "/", "/\t/evil.example": "/", "https://evil.example": "/"} {
 			if got := signIn(password, next).Header.Get("Location"); got != want {
 				t.Errorf("%q leads to %q", next, got)
 			}

@@ -42,7 +42,7 @@ func TestABlockedDuplicateIsComparedCountedAndKeepsItsHistory(t *testing.T) {
 	}
 	decide := func(role accounts.Role, action string) {
 		t.Helper()
-		a := r.browse(r.sessionOf(role, 0, 0), http.MethodPost, page+"/payment", url.Values{"action": {action}, "note": {"About 787.00"}})
+		a := r.browse(r.sessionOf(role, 0, 0), http.MethodPost, page+"/payment", url.Values{"decision": {action}, "reason": {"other"}, "note": {"About 787.00"}})
 		if a.Status != http.StatusSeeOther {
 			t.Fatalf("%s: status %d: %s", action, a.Status, a.Body)
 		}

@@ -33,16 +33,16 @@ func TestARejectionIsAnnouncedInTheFormAndShownOnTheTimeline(t *testing.T) {
 	r.MustApply(strings.Replace(webtest.Supplier(0).Configuration(), "by: folder", "by: folder, on_rejection: notify", 1))
 	shows(page, `id="response-hint"`, true)
 
-	post(page+"/payment", url.Values{"action": {"reject"}, "note": {"Too expensive"}})
+	post(page+"/payment", url.Values{"decision": {"reject"}, "reason": {"other"}, "note": {"Too expensive"}})
 	message := "/sent/" + r.One(`select outbound_id::text from outbound_message`)
 	shows(page, `data-step="response"><a href="`+message+`"`, true)
 	shows(page, `id="response-sent"`, true)
 	shows(message, "APERAK", true)
 	shows("/queue", "Contact the supplier", false)
 
-	post(page+"/payment", url.Values{"action": {"release"}, "note": {"Agreed after all"}})
+	post(page+"/payment", url.Values{"decision": {"release"}, "reason": {"other"}, "note": {"Agreed after all"}})
 	shows("/queue", "Contact the supplier", false) // double billing needs a second person
 	session = r.sessionOf(accounts.Approver, 0, 0)
-	post(page+"/payment", url.Values{"action": {"release"}, "note": {"Confirmed"}})
+	post(page+"/payment", url.Values{"decision": {"release"}, "reason": {"other"}, "note": {"Confirmed"}})
 	shows("/queue", "Contact the supplier", true)
 }

@@ -13,17 +13,11 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/api/locale"
-	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/store/accounts"
 )
 
 var driftPages = []Page{
-	{Method: http.MethodGet, Path: "/drift", Role: accounts.Viewer, do: (*visit).redirectDriftList},
-	{Method: http.MethodGet, Path: "/drift/several", Role: accounts.Viewer, do: (*visit).redirectDriftList},
-	{Method: http.MethodGet, Path: "/drift/cause", Role: accounts.Viewer, do: (*visit).redirectCause},
-	{Method: http.MethodGet, Path: "/drift/causes", Role: accounts.Viewer, do: (*visit).redirectCause},
-	{Method: http.MethodGet, Path: "/drift/approvals", Role: accounts.Viewer, do: (*visit).redirectApprovals},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}", Role: accounts.Viewer, do: (*visit).driftReview},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}/next", Role: accounts.Viewer, do: (*visit).driftSkip},
 	{Method: http.MethodGet, Path: "/drift/{alert_id}/raw", Role: accounts.Viewer, do: (*visit).driftDownload},
@@ -108,33 +102,6 @@ func (d driftItem) Decidable() bool { return d.Undecided() && d.State != "awaiti
 
 // decidedStates are the states of the drifts that have left the queue.
 var decidedStates = []string{"resolved", "auto_resolved"}
-
-// redirectDriftList leads from the former lists of drifts to the closest view of the queue.
-func (v *visit) redirectDriftList() error {
-	to := workTrail{Filters: v.r.URL.Query()}.List()
-	switch state := v.field("state"); {
-	case state == "awaiting_approval":
-		to = link(to, "kind", api.QueueApproval)
-	case state == "any":
-		to = link("/queue/decided", "partner", v.field("partner"))
-	case slices.Contains(decidedStates, state):
-		to = link("/queue/decided", "partner", v.field("partner"), "state", state)
-	}
-	return v.done(to, "")
-}
-
-// redirectApprovals leads from the former list of proposals to the queue.
-func (v *visit) redirectApprovals() error {
-	return v.done(link(workTrail{Filters: v.r.URL.Query()}.List(), "kind", api.QueueApproval), "")
-}
-
-// redirectCause leads to the row of a partner's drifts with one cause.
-func (v *visit) redirectCause() error {
-	if v.field("partner") == "" || v.field("cause") == "" {
-		return v.done("/queue", "")
-	}
-	return v.done(link("/queue", "problem", queue.CauseProblem(v.field("partner"), v.field("cause"))), "")
-}
 
 type decidedView struct {
 	Items    []driftItem

@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apiserver"
+	"github.com/edigw/edigw/internal/api/queue"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
@@ -170,7 +171,7 @@ func TestInterruptedResolutionCanBeRepeated(t *testing.T) {
 		originals, reset = originals+yesterday(edited(i)), reset+edited(i, newInvoice()...)
 	}
 	r.drift("", originals, reset)
-	page := r.open("/drift/cause?partner=acme&cause=counter_reset").Header.Get("Location")
+	page := link("/queue", "problem", queue.CauseProblem("acme", "counter_reset"))
 	action := strings.Replace(page, "/queue", "/queue/resolve", 1)
 	r.MustApply(strings.Replace(webtest.Configuration, "name: ACME", "name: ACME\ncontrol_reference: unique_per_day", 1))
 	progress := r.send(r.open(link(page, "queue", "x.0.partner=acme")), action)
@@ -193,7 +194,7 @@ func TestResolutionLeavesAPartnerInAFileAlone(t *testing.T) {
 	t.Parallel()
 	r := newReviewer(t)
 	r.drift("", edited(1), edited(1, ":0914", ":1000"))
-	page := r.open("/drift/cause?partner=acme&cause=new_envelope").Header.Get("Location")
+	page := link("/queue", "problem", queue.CauseProblem("acme", "new_envelope"))
 	preview := r.open(page)
 	r.shows(preview, "absorb: [envelope]", say("cause.in_file"), "!"+say("cause.apply"))
 	if got := r.send(preview, strings.Replace(page, "/queue", "/queue/resolve", 1)); got.Status != http.StatusConflict {

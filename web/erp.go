@@ -45,9 +45,6 @@ func (view erpView) LoadsSuppliers(d api.ERPDestination) bool {
 }
 
 func (v *visit) erpOverview() (err error) {
-	if v.field("state") != "" { // a filter of the former list of all hand-overs
-		return v.moved("/invoices")
-	}
 	var view erpView
 	if view.Destinations, err = getAll[api.ERPDestination](v, "/erp/destinations"); err != nil {
 		return err

@@ -47,7 +47,7 @@ func TestAMissingValueLinksToThePageThatSuppliesIt(t *testing.T) {
 	pageOf := func(number string) string {
 		return "/documents/" + r.One(`select document_id::text from document where number = '`+number+`'`)
 	}
-	post(pageOf("R-0")+"/payment", url.Values{"action": {"release"}, "note": {"It is in euros"}})
+	post(pageOf("R-0")+"/payment", url.Values{"decision": {"release"}, "reason": {"other"}, "note": {"It is in euros"}})
 	r.HandOver()
 	remedy := func(page string) string {
 		t.Helper()

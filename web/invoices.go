@@ -14,8 +14,6 @@ import (
 var invoicePages = []Page{
 	{Method: http.MethodGet, Path: "/invoices", Role: accounts.Viewer, do: (*visit).invoicesList, again: (*visit).invoicesForm},
 	{Method: http.MethodGet, Path: "/invoices/export", Role: accounts.Viewer, do: (*visit).exportInvoices},
-	{Method: http.MethodGet, Path: "/payments", Role: accounts.Viewer, do: (*visit).formerPayments},
-	{Method: http.MethodGet, Path: "/payments/export", Role: accounts.Viewer, do: (*visit).exportPayments},
 }
 
 var invoicesKind = listKind{
@@ -159,18 +157,4 @@ func (v *visit) exportInvoices() error {
 func (v *visit) moved(to string) error {
 	http.Redirect(v.w, v.r, to, http.StatusSeeOther)
 	return nil
-}
-
-// formerPayments redirects the address of the former Payments list.
-func (v *visit) formerPayments() error {
-	wanted := v.field("status")
-	if wanted == "pending" {
-		wanted = invoices.Received
-	}
-	return v.moved(link("/invoices", "status", wanted, "cause", v.field("reason"), "partner", v.field("partner")))
-}
-
-// exportPayments keeps the columns of a bookmarked export.
-func (v *visit) exportPayments() error {
-	return v.download(link(v.filtered("/payments/export", "status", "reason", "partner"), "cursor", ""))
 }

@@ -38,7 +38,7 @@ var navigation = []navigationGroup{
 	{Sections: []section{
 		{Name: "overview", Path: "/", Icon: "overview", Key: "o"},
 		{Name: "work_queue", Path: "/queue", Icon: "queue", Key: "q", counts: api.QueueKinds, also: []string{"/drift"}},
-		{Name: "invoices", Path: "/invoices", Icon: "approval", Key: "i", also: []string{"/search", "/payments"}, shown: withPayables},
+		{Name: "invoices", Path: "/invoices", Icon: "approval", Key: "i", also: []string{"/search"}, shown: withPayables},
 		{Name: "documents", Path: "/documents", Icon: "document", Key: "i", also: []string{"/search"}, shown: withoutPayables},
 		{Name: "prevented_report", Path: "/reports/prevented", Icon: "shield", Key: "v"},
 	}},

@@ -33,13 +33,10 @@ func (v *visit) decidePayment() error {
 	if err != nil {
 		return objection(http.StatusNotFound, "error.nowhere")
 	}
-	action, note := v.field("action"), v.field("note") // the fields of earlier releases
-	if action == "" {
-		if err := v.checkDecisionForm(); err != nil {
-			return err
-		}
-		action, note = v.field("decision"), noteWithReason(v.field("reason"), note)
+	if err := v.checkDecisionForm(); err != nil {
+		return err
 	}
+	action, note := v.field("decision"), noteWithReason(v.field("reason"), v.field("note"))
 	result, err := post[api.Page[api.Payment]](v, "/payments/decisions", api.PaymentRequest{Action: action,
 		Invoices: []api.PaymentTarget{{Document: id, Version: v.field("version")}}, Note: note, Confirmation: v.field("confirmation"),
 		Standing: action == "release" && v.field("standing") != ""})

@@ -53,7 +53,7 @@ func TestAReleaseForLaterInvoicesIsListedAndRevoked(t *testing.T) {
 	}
 	page := "/documents/" + r.One(`select document_id::text from payment where number = 'DEBIT-1'`)
 	shows(page, `name="standing"`)
-	r.browse(operator, http.MethodPost, page+"/payment", url.Values{"action": {"release"}, "note": {"mandate"}, "standing": {"true"}})
+	r.browse(operator, http.MethodPost, page+"/payment", url.Values{"decision": {"release"}, "reason": {"other"}, "note": {"mandate"}, "standing": {"true"}})
 	revoke := standingPath + "/" + r.One(`select release_id::text from payment_standing_release`) + "/revoke"
 	shows(standingPath, revoke)
 	r.browse(operator, http.MethodPost, revoke, url.Values{"why": {"ended"}})

@@ -22,7 +22,6 @@ var workPages = []Page{
 	{Method: http.MethodPost, Path: "/queue/resolve", Role: accounts.Operator, do: (*visit).resolveProblem, again: (*visit).problemPage},
 	{Method: http.MethodPost, Path: "/queue/assign", Role: accounts.Operator, do: (*visit).assignWork},
 	{Method: http.MethodGet, Path: "/queue/decided", Role: accounts.Viewer, do: (*visit).decidedDrifts},
-	{Method: http.MethodGet, Path: "/queue/approvals", Role: accounts.Viewer, do: (*visit).redirectApprovals},
 	{Method: http.MethodPost, Path: "/queue/approve", Role: accounts.Approver, do: (*visit).approveProposal},
 	{Method: http.MethodPost, Path: "/queue/decline", Role: accounts.Operator, do: (*visit).declineProposal},
 }

@@ -254,23 +254,3 @@ func TestGoLiveAsksForAnApproverFirst(t *testing.T) {
 	r.MustExec(`update account set role = 'operator' where person = 'p. approver'`)
 	r.shows(r.open(path), `!id="confirm"`, `id="no-approver"`)
 }
-
-func TestFormerDriftListsRedirect(t *testing.T) {
-	t.Parallel()
-	r := newReviewer(t)
-	for from, want := range map[string]string{
-		"/drift":                              "/queue",
-		"/drift?assignee=dora&class=business": "/queue?assignee=dora",
-		"/drift?state=awaiting_approval":      "/queue?kind=approval",
-		"/drift?state=any&partner=acme":       "/queue/decided?partner=acme",
-		"/drift/approvals?change=price":       "/queue?change=price&kind=approval",
-		"/queue/approvals":                    "/queue?kind=approval",
-		"/drift/several?change=price&like=1":  "/queue?change=price",
-		"/drift/causes":                       "/queue",
-		"/drift/cause":                        "/queue",
-	} {
-		if got := r.open(from).Header.Get("Location"); got != want || r.open(got).Status != http.StatusOK {
-			t.Errorf("%s leads to %q, want %s", from, got, want)
-		}
-	}
-}

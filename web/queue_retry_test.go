@@ -23,7 +23,7 @@ func TestAnInvoiceThatIsSetAsideCanBeRetriedOrRejected(t *testing.T) {
 	if due := r.One(`select ((retry_at <= now()) is true)::text from job_set_aside`); due != "true" {
 		t.Error("the retry is not due")
 	}
-	r.browse(r.session, http.MethodPost, item.Page+"/payment", url.Values{"action": {"reject"}, "note": {"cannot be checked"}})
+	r.browse(r.session, http.MethodPost, item.Page+"/payment", url.Values{"decision": {"reject"}, "reason": {"other"}, "note": {"cannot be checked"}})
 	if status := r.One(`select coalesce(max(status), '') from payment`); status != "rejected" {
 		t.Errorf("the status is %q", status)
 	}

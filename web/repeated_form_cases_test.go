@@ -294,14 +294,14 @@ var formCases = map[string][]formCase{
 		fill: fixed("/mappings/import", "organisation", "north", "mappings", "kind,code,target\nunit,KAR,XCT\n")}},
 	"/documents/{document_id}/payment": {{audit: "payment.rejected", fill: func(r *formRig) filledForm {
 		page := at("documents", r.blocked())
-		return form(page+"/payment", "action", "reject", "note", "not ours").from(r.open(page).Body)
+		return form(page+"/payment", "decision", "reject", "reason", "other", "note", "not ours").from(r.open(page).Body)
 	}}},
 	standingPath + "/{release_id}/revoke": {{audit: "payment.standing_revoked", fill: func(r *formRig) filledForm {
 		const s = webtest.Supplier(0)
 		r.MustApply(s.Configuration())
 		r.Receive(s.ID(), "", webtest.Trade{Type: "INVOIC", Number: "DEBIT-1", Header: "PAI+::49'", Quantity: 1}.Text(s))
 		r.Assess()
-		r.submit(form(at("documents", r.One(`select document_id::text from payment`), "payment"), "action", "release", "note", "mandate", "standing", "true"))
+		r.submit(form(at("documents", r.One(`select document_id::text from payment`), "payment"), "decision", "release", "reason", "other", "note", "mandate", "standing", "true"))
 		return form(standingPath+at(r.One(`select release_id::text from payment_standing_release`), "revoke"), "why", "ended")
 	}}},
 	"/erp/destinations/{destination}": {{audit: "erp_destination.applied", fill: fixed("/erp/destinations/_new", booksFields...)}},

@@ -80,7 +80,7 @@ func (r ssoRig) callback(begun webtest.Response, address, session string) webtes
 }
 
 func (r ssoRig) begin() webtest.Response {
-	return r.browse("", "GET", "/sign-in/oidc?next=/drift", nil)
+	return r.browse("", "GET", "/sign-in/oidc?next=/queue", nil)
 }
 
 func (r ssoRig) signIn(t *testing.T, subject, name string, groups ...string) webtest.Response {
@@ -95,7 +95,7 @@ func (r ssoRig) admitted(t *testing.T, a webtest.Response, person string, role a
 	t.Helper()
 	session := cookieIn(a, sessionCookie)
 	who, err := r.Services.Accounts.Session(t.Context(), session, false)
-	if err != nil || who.Person != person || who.Role != role || a.Header.Get("Location") != "/drift" {
+	if err != nil || who.Person != person || who.Role != role || a.Header.Get("Location") != "/queue" {
 		t.Fatalf("status %d, signed in as %+v, %v\n%s", a.Status, who, err, r.Logged.String())
 	}
 	return session
@@ -226,7 +226,7 @@ func TestSingleSignOn(t *testing.T) {
 	t.Run("passwords work while the provider is down", func(t *testing.T) {
 		r.Services.SSO = &sso.Provider{Issuer: r.provider.Issuer + "/gone"}
 		refusedWith(t, r.begin(), http.StatusFailedDependency, say("sso.unreachable"))
-		form := url.Values{"person": {"p. operator"}, "password": {password}, "next": {"/drift"}}
+		form := url.Values{"person": {"p. operator"}, "password": {password}, "next": {"/queue"}}
 		r.admitted(t, r.browse("", "POST", "/sign-in", form), "p. operator", accounts.Approver)
 	})
 	r.nothingFailed()

@@ -23,7 +23,7 @@ func accessTour(t *testing.T) {
 		"EDIGW_OIDC_ROLES=edi-admins=admin,warehouse=operator").withPartners()
 	signOn := func(subject string) *browser {
 		b := s.browser()
-		b.open("/drift")
+		b.open("/queue")
 		b.follow("#sso")
 		b.submit("form", "subject", subject)
 		return b
@@ -39,7 +39,7 @@ func accessTour(t *testing.T) {
 
 	s.send("muster-kaffee", sample(t, "invoice.edi", "4711", "4711"), http.StatusCreated)
 	s.send("muster-kaffee", sample(t, "invoice.edi", "4711", "4711", driftDearer...), http.StatusUnprocessableEntity)
-	b.open("/drift")
+	b.open("/queue")
 	b.sees("RE-4711")
 	b.follow("tbody a")
 	b.sees("No second approver exists")
@@ -57,7 +57,7 @@ func accessTour(t *testing.T) {
 	b.submit("form:has([name=amounts])", "amounts", "withheld")
 	b.click("#unlink summary")
 	b.look("user-sso")
-	otto.open("/drift")
+	otto.open("/queue")
 	otto.sees("RE-4711", "•••")
 	otto.lacks("622.28")
 	otto.look("drift-without-amounts")

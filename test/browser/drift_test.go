@@ -43,7 +43,7 @@ func (s *site) driftOfTransport(number string) string {
 func driftTour(t *testing.T) {
 	s := newSite(t).withPartners()
 	b := s.signedIn("dora", "operator")
-	b.open("/drift")
+	b.open("/queue")
 	b.sees("The queue is empty")
 
 	const long = "maximiliane.von-hohenlohe-langenburg@kreditorenbuchhaltung.nordhandel.example"
@@ -62,14 +62,14 @@ func driftTour(t *testing.T) {
 	s.send("muster-kaffee", sample(t, "invoice.edi", "20940", "20877", "20261227", "20261211"), http.StatusCreated)
 	document := s.driftNewest()
 	b.awaits("Total 2 536.60 → 2 622.28 EUR, 1 price changed")
-	b.open("/drift")
+	b.open("/queue")
 	b.look("drift-list")
 	b.keepsWhole("88120", narrow)
 
 	b.follow("#decided")
 	b.sees("RE-20877", "Keep the original")
 	b.look("queue-decided")
-	b.open("/drift?risk=high&partner=muster-kaffee")
+	b.open("/queue?risk=high&partner=muster-kaffee")
 	b.lacks(hostile)
 	b.follow(`tbody a[href^="` + invoice + `"]`)
 	b.sees("Invoice RE-20931: total", "received a rejection", "Line 2 (differs) Espresso beans", "Received 2 times", "exact retry", "Not signed", "Keep the original · Already processed")

@@ -47,9 +47,6 @@ func paymentsTour(t *testing.T) {
 		t.Errorf("%d invoices are released after the approval, which led to %s", n, approver.at())
 	}
 	approver.sees("Invoice RE-1 is released")
-	approver.open("/payments?status=released")
+	approver.open("/invoices?status=released")
 	approver.sees("RE-0", "RE-1")
-	if approver.at() != "/invoices?status=released" {
-		t.Errorf("the former Payments list leads to %s", approver.at())
-	}
 }

@@ -92,7 +92,7 @@ func queueTour(t *testing.T) {
 	clerk.sees("invoice fraud", "account DE89370400440532013000")
 	clerk.look("drift-account")
 	clerk.submit("#decide", "decision", "replace", "reason", "corrected", "confirmation", "Called the number in our ERP")
-	controller.open("/drift/approvals")
+	controller.open("/queue?kind=approval")
 	controller.follow("#queue tbody a")
 	controller.sees("invoice fraud", "Called the number in our ERP")
 	controller.submit("#approve")
