@@ -16,8 +16,8 @@ import (
 )
 
 var (
-	// guideCommand finds the arguments of edigw in a line of a code block, in a code span or in a pipeline.
-	guideCommand = regexp.MustCompile("(?m)(?:^ *(?:\\$ |sudo )?|`|\\$\\(|\\| )(?:bin/|\\./)?edigw ([^`|;)#\n]+)")
+	// commandInGuide finds the arguments of edigw in a line of a code block, in a code span or in a pipeline.
+	commandInGuide = regexp.MustCompile("(?m)(?:^ *(?:\\$ |sudo )?|`|\\$\\(|\\| )(?:bin/|\\./)?edigw ([^`|;)#\n]+)")
 	commandName  = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
 	flagName     = regexp.MustCompile(`^--?[a-z][a-z0-9-]*`)
 )
@@ -34,7 +34,7 @@ func TestCommandsInThePreviousReleasesGuidesStillExist(t *testing.T) {
 	root, checked := commandTree(t), 0
 	for i, part := range strings.Split(strings.ReplaceAll(string(text), "\\\n", ""), "```") {
 		isCodeBlock := i%2 == 1
-		for _, m := range guideCommand.FindAllStringSubmatch(part, -1) {
+		for _, m := range commandInGuide.FindAllStringSubmatch(part, -1) {
 			if !isCodeBlock && m[0][0] != '`' {
 				continue
 			}
