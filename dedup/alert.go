@@ -1,7 +1,6 @@
 package dedup
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -231,14 +230,8 @@ type Copy struct {
 	State     string
 }
 
-// QueueCopies finds the drift alerts from the last 90 days that contain one of the given content digests.
-func QueueCopies(b *pgx.Batch, partner string, contents [][]byte, found func(Copy)) {
-	contents = slices.CompactFunc(slices.SortedFunc(slices.Values(contents), bytes.Compare), bytes.Equal)
-	QueueCopiesOf(b, slices.Repeat([]string{partner}, len(contents)), contents, func(_ string, c Copy) { found(c) })
-}
-
-// QueueCopiesOf is like QueueCopies for several partners. It looks for contents[i] in the alerts of partners[i].
-// Each pair should occur once.
+// QueueCopiesOf finds the drift alerts from the last 90 days that contain given content digests. It looks for contents[i]
+// in the alerts of partners[i]. Each pair should occur once.
 func QueueCopiesOf(b *pgx.Batch, partners []string, contents [][]byte, found func(partner string, c Copy)) {
 	// With "offset 0", the plan is one index lookup per digest, whatever the table's size was at planning time. The
 	// subselects hide the arrays' lengths from the planner, which would otherwise replan for every short list.

@@ -35,13 +35,6 @@ func (r Reader) TextCharset(ic *edi.Interchange) edi.Charset {
 	return c.Charset
 }
 
-// KnownCharset reports whether name is valid for Tolerance.Charset and DefaultCharset: a syntax identifier (0001) or
-// a name for edi.NamedCharset.
-func KnownCharset(name string) bool {
-	_, ok := namedCharset(strings.ToUpper(name))
-	return ok
-}
-
 func namedCharset(name string) (charset, bool) {
 	if level, ok := levels[name]; ok {
 		c, _ := edi.NamedCharset(level)

@@ -89,7 +89,7 @@ func TestCharsets(t *testing.T) {
 	})
 	t.Run("names that settings may use", func(t *testing.T) {
 		for name, want := range map[string]bool{"UNOC": true, "utf-8": true, "Windows-1252": true, "": false, "EBCDIC": false} {
-			if KnownCharset(name) != want {
+			if _, known := namedCharset(strings.ToUpper(name)); known != want {
 				t.Errorf("%q: not %v", name, want)
 			}
 		}

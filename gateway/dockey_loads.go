@@ -12,20 +12,10 @@ import (
 	"github.com/edigw/edigw/internal/store/documents"
 )
 
-// IndexLoads reads some despatch advices of earlier releases again, and adds the keys that they have today. A renumbered
-// copy would not otherwise find an advice whose tracking numbers were ignored, or whose quantities were misread. IndexLoads
-// reports whether more may be waiting. Concurrent calls are safe.
-func (g *Gateway) IndexLoads(ctx context.Context) (more bool, err error) {
-	const batch = 100
-	if waiting, err := documents.HasOutdatedShipments(ctx, g.Pool); err != nil || !waiting {
-		return false, err
-	}
-	n, err := g.IndexLoadsOf(ctx, nil, batch)
-	return n == batch, err
-}
-
-// IndexLoadsOf is like IndexLoads, but considers only the given advices, unless among is nil. It returns the number that it
-// has indexed, which is at most limit.
+// IndexLoadsOf reads despatch advices of earlier releases again, and adds the keys that they have today. A renumbered
+// copy would not otherwise find an advice whose tracking numbers were ignored, or whose quantities were misread. It
+// considers only the given advices, unless among is nil, and returns the number that it has indexed, which is at most
+// limit. Concurrent calls are safe.
 func (g *Gateway) IndexLoadsOf(ctx context.Context, among []uuid.UUID, limit int) (int, error) {
 	tx, err := g.begin(ctx)
 	if err != nil {

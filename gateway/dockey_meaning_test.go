@@ -216,7 +216,7 @@ func TestAmountsOfExtensionsAddUp(t *testing.T) {
 	for name, lines := range map[string]int{"x09": 2, "x14": 1} {
 		_, d, _ := maptest.MapXML(t, readers.Map, meaningFiles(t, name)[0])
 		var out bytes.Buffer
-		remarks, err := ubl.Write(&out, d)
+		remarks, err := ubl.WriteWith(&out, d, ubl.Additions{})
 		if err != nil || slices.ContainsFunc(remarks, func(r ubl.Remark) bool { return r.Kind == ubl.Inconsistent }) ||
 			strings.Count(out.String(), "<cac:InvoiceLine>") != lines || len(d.Detail.Unmapped) > 0 {
 			t.Errorf("%s: %v, %v, unmapped %v in:\n%s", name, err, remarks, d.Detail.Unmapped, &out)

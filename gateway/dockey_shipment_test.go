@@ -265,7 +265,7 @@ func TestTrackingNumbersOfAnEarlierReleaseAreIndexed(t *testing.T) {
 	}
 	send(1)
 	r.exec(`with removed as (delete from document_shipment where shipment_key >> 61 > 0) update document set shipment_tracked = null`)
-	if _, err := r.IndexLoads(t.Context()); err != nil {
+	if _, err := r.IndexLoadsOf(t.Context(), nil, 100); err != nil {
 		t.Fatal(err)
 	}
 	send(2)

@@ -42,15 +42,6 @@ func (g *Gateway) IndexNumbers(ctx context.Context, limit int) (int, error) {
 	return g.indexNumbers(ctx, rows)
 }
 
-// IndexHeldNumbers is like IndexNumbers, but handles only the latest 1,000 interchanges that were held as drift.
-func (g *Gateway) IndexHeldNumbers(ctx context.Context) error {
-	rows, err := journal.Reader{Pool: g.Pool}.HeldWithoutNumbers(ctx, 1000)
-	if err == nil {
-		_, err = g.indexNumbers(ctx, rows)
-	}
-	return err
-}
-
 func (g *Gateway) indexNumbers(ctx context.Context, rows []*journal.Delivery) (int, error) {
 	for i, d := range rows {
 		if err := g.IndexNumbersOf(ctx, d); err != nil {

@@ -120,17 +120,7 @@ func (s *Store) Get(ctx context.Context, id string) (*Partner, error) {
 	return c.partner(id, s.now()), nil
 }
 
-// WithOrganisation is like Get, and also returns the partner's organisation.
-func (s *Store) WithOrganisation(ctx context.Context, id string) (*Partner, OrganisationSpec, error) {
-	c, err := s.snapshotOf(ctx, id)
-	if err != nil {
-		return nil, OrganisationSpec{}, err
-	}
-	p := c.partner(id, s.now())
-	return p, *c.organisations[p.Organisation], nil
-}
-
-// WithOrganisations is like WithOrganisation for several partners. Both maps are keyed by ID.
+// WithOrganisations is like Get for several partners, and also returns their organisations. Both maps are keyed by ID.
 func (s *Store) WithOrganisations(ctx context.Context, ids []string) (map[string]*Partner, map[string]OrganisationSpec, error) {
 	c, err := s.snapshotOf(ctx, ids...)
 	if err != nil {

@@ -122,7 +122,10 @@ func TestSearchFindsSupplierNames(t *testing.T) {
 	index := func(now time.Time) {
 		for more := true; more; {
 			var err error
-			if more, err = store.IndexSellers(t.Context(), map[string]string{"p1": "Muster Kaffee GmbH"}, now, 2); err != nil {
+			add := func(refs documents.Refs) error {
+				return store.AddSellers(t.Context(), map[string]string{"p1": "Muster Kaffee GmbH"}, refs)
+			}
+			if more, err = store.AdvanceSellers(t.Context(), now, 2, add); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -106,7 +106,9 @@ func TestSearchSaysWhenItMayMissDocuments(t *testing.T) {
 	if got := limits("/search", "77777"); got != "indexing" {
 		t.Errorf("before the documents are indexed: %q", got)
 	}
-	if _, err := (documents.Store{Pool: r.Pool}).IndexForSearch(t.Context(), time.Now(), 20_001); err != nil {
+	store := documents.Store{Pool: r.Pool}
+	add := func(refs documents.Refs) error { return store.AddToSearch(t.Context(), refs) }
+	if _, err := store.AdvanceSearch(t.Context(), time.Now(), 20_001, add); err != nil {
 		t.Fatal(err)
 	}
 	if got, found := limits("/documents", "77777"), r.documentsFound("77777"); got != "" || found != "OLD-77777" {

@@ -17,9 +17,11 @@ import (
 // indexForSearch runs the projection as it would at the given time.
 func (r *rig) indexForSearch(now time.Time, batch int) {
 	r.T.Helper()
+	store := documents.Store{Pool: r.Pool}
+	add := func(refs documents.Refs) error { return store.AddToSearch(r.T.Context(), refs) }
 	for more := true; more; {
 		var err error
-		if more, err = (documents.Store{Pool: r.Pool}).IndexForSearch(r.T.Context(), now, batch); err != nil {
+		if more, err = store.AdvanceSearch(r.T.Context(), now, batch, add); err != nil {
 			r.T.Fatal(err)
 		}
 	}

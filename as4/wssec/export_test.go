@@ -64,3 +64,21 @@ func SignValue(t *testing.T, s *Signing, hash crypto.Hash, message []byte) strin
 	}
 	return base64.StdEncoding.EncodeToString(value)
 }
+
+// ReasonOf returns the reason of a *Fault, or 0 for an internal error.
+func ReasonOf(err error) Reason {
+	if f, ok := errors.AsType[*Fault](err); ok {
+		return f.Reason
+	}
+	return 0
+}
+
+// SignatureToken returns the signature's certificate reference, which identifies the claimed signer. It does not verify
+// the signature. Any error is a *Fault.
+func (e *Envelope) SignatureToken() (Token, error) {
+	signature, err := e.signature()
+	if err != nil {
+		return Token{}, err
+	}
+	return e.signerToken(signature)
+}

@@ -1,7 +1,6 @@
 package wssec
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 )
@@ -75,12 +74,4 @@ func clip(detail string) string {
 // oracle (XML Encryption 1.1 §6.1; the attacks of Bleichenbacher, Manger and Vaudenay). The cause is only logged.
 func undecryptable(format string, a ...any) error {
 	return &Fault{Reason: Undecryptable, Detail: "the message cannot be decrypted with any of the receiver's keys", Err: fmt.Errorf(format, a...)}
-}
-
-// ReasonOf returns the reason of a *Fault, or 0 for an internal error.
-func ReasonOf(err error) Reason {
-	if f, ok := errors.AsType[*Fault](err); ok {
-		return f.Reason
-	}
-	return 0
 }

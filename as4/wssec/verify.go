@@ -53,16 +53,6 @@ type signed struct {
 	token      Token
 }
 
-// SignatureToken returns the signature's certificate reference, which identifies the claimed signer. It does not verify
-// the signature. Any error is a *Fault.
-func (e *Envelope) SignatureToken() (Token, error) {
-	signature, err := e.signature()
-	if err != nil {
-		return Token{}, err
-	}
-	return e.signerToken(signature)
-}
-
 func (e *Envelope) signerToken(signature *etree.Element) (Token, error) {
 	t, err := e.token(signature)
 	if err != nil {

@@ -31,6 +31,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/platform/lease"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/projection/indexes"
 	"github.com/edigw/edigw/internal/retention/purge"
 	"github.com/edigw/edigw/internal/server/partitions"
 	"github.com/edigw/edigw/internal/store/accounts"
@@ -98,7 +99,7 @@ func newRig(t *testing.T, arrivals []arrival) *rig {
 		Audit:          func(context.Context, gateway.Execer, gateway.Act) error { return nil },
 		Now:            clock.Now, NewID: clock.NewID,
 	}
-	payments := &payment.Projection{IndexHeld: g.IndexHeldNumbers,
+	payments := &payment.Projection{IndexHeld: indexes.Indexer{Gateway: g}.HeldNumbers,
 		Store: &payment.Store{Pool: pool, Partners: directory.Partners, Organisation: directory.Organisation, Now: clock.Now, NewID: clock.NewID},
 		Matcher: &matching.Matcher{Pool: pool, Partner: directory.Partner, Partners: directory.Partners, Organisation: directory.Organisation,
 			Now: clock.Now, NewID: clock.NewID, Log: log, Outbound: &outbound.Store{Pool: pool}, Decisions: payment.Decisions}}

@@ -26,13 +26,6 @@ const (
 	Critical Severity = "critical"
 )
 
-// Classify returns the class and severity of the differences between the original interchange a and the later
-// interchange b. a is nil if its payload has been purged, and b is nil if it could not be parsed.
-func Classify(a, b *Interchange) (Class, Severity) {
-	r := Diff(a, b, Names{})
-	return r.Class, r.Severity
-}
-
 // classify fills Class and Severity once all differences are known.
 func (r *Result) classify(differentDocument bool) {
 	switch {

@@ -113,9 +113,6 @@ func TestClasses(t *testing.T) {
 			if d := cmp.Diff(c.want, got); d != "" {
 				t.Fatal(d)
 			}
-			if class, severity := compare.Classify(a, b); class != got.Class || severity != got.Severity {
-				t.Fatalf("Classify says %s %s", class, severity)
-			}
 		})
 	}
 }

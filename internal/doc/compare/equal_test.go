@@ -28,7 +28,7 @@ func TestHeaderChangesInEveryMessageType(t *testing.T) {
 		} {
 			t.Run(messageType+"/"+c.name, func(t *testing.T) {
 				changed := strings.Replace(original, c.before, c.after, 1)
-				if got, _ := compare.Classify(parse(t, original), parse(t, changed)); got != c.want {
+				if got := compare.Diff(parse(t, original), parse(t, changed), compare.Names{}).Class; got != c.want {
 					t.Errorf("class %s, want %s", got, c.want)
 				}
 			})

@@ -8,7 +8,6 @@ package debt
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/google/uuid"
 
@@ -137,9 +136,6 @@ type Rule struct {
 	When string
 	find func(*situation) *Finding
 }
-
-// Rules returns the rules in the order of their findings.
-func Rules() []Rule { return slices.Concat(repeatRules, furtherRules) }
 
 // Judge returns the reasons to doubt an invoice: that of the first repeat rule that applies, and that of each further
 // rule. If a rule applies to several documents, it names the first, so known should be sorted by age. It may contain

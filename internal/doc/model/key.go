@@ -105,14 +105,6 @@ func (r Revision) String() string {
 	return [...]string{"original", "replace", "cancel", "copy", "partial"}[r]
 }
 
-// SameTime reports whether two stamps have the same interchange date and time. If they do, only the control reference
-// determines their order, and that is unreliable: references can wrap around, and some are not counters at all.
-func SameTime(a, b string) bool {
-	a, _, _ = strings.Cut(a, "/")
-	b, _, _ = strings.Cut(b, "/")
-	return a == b
-}
-
 // Stamp returns a sort key that puts the revisions of a document in the order in which the partner sent them: by
 // interchange date and time, then by control reference, then by the message's index i. Stamps are compared bytewise,
 // both in Go and under COLLATE "C". Numeric references sort by value; among other references, shorter ones sort first.

@@ -191,11 +191,6 @@ func (p *Profile) amounts() [3]*Number {
 	return [...]*Number{&p.payable, &p.taxInclusive, &p.taxExclusive}
 }
 
-// CompleteProfile sets the private fields of a profile whose other fields were read from a stored document.
-func CompleteProfile(p *Profile, t Totals) {
-	p.payable, p.taxInclusive, p.taxExclusive, p.formerDate = t.Payable, t.TaxInclusive, t.TaxExclusive, p.IssueDate
-}
-
 // TrimBlanks cuts padding on the right: it is not part of an identifier.
 func TrimBlanks(s string) string {
 	for s != "" && s[len(s)-1] == ' ' {

@@ -181,15 +181,3 @@ func Tables() []Table {
 		{"An operator accepts a drifted interchange", driftRules},
 	}
 }
-
-// Find returns the rule with the given name.
-func Find(name string) (Rule, bool) {
-	for _, table := range Tables() {
-		for _, rule := range table.Rules {
-			if rule.Name == name {
-				return rule, true
-			}
-		}
-	}
-	return Rule{}, false
-}

@@ -321,7 +321,7 @@ func TestEveryRuleHasACaseAndADistinctName(t *testing.T) {
 				t.Errorf("rule %s has no entry in ruleCases, or its name is used twice", rule.Name)
 			}
 			delete(tested, rule.Name)
-			if found, _ := posting.Find(rule.Name); found.When == "" {
+			if rule.When == "" {
 				t.Errorf("rule %s has no description", rule.Name)
 			}
 		}

@@ -214,7 +214,7 @@ func TestAmountDue(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
 		var exported strings.Builder
-		if _, err := ubl.Write(&exported, d); err != nil {
+		if _, err := ubl.WriteWith(&exported, d, ubl.Additions{}); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
 		if twin, _ := read(t, exported.String()); !model.Near(twin.Owed(), d.Owed(), model.Number{}) {
@@ -330,7 +330,7 @@ func TestUBLExportIsTheSameInvoice(t *testing.T) {
 	for _, text := range []string{sample(t), sample(t, "TD01", "TD04"), variant(t, withholding, "1220.00", "800.00", split...), simplified} {
 		d, _ := read(t, text)
 		var exported strings.Builder
-		if _, err := ubl.Write(&exported, d); err != nil {
+		if _, err := ubl.WriteWith(&exported, d, ubl.Additions{}); err != nil {
 			t.Fatal(err)
 		}
 		twin, _ := read(t, exported.String())

@@ -179,7 +179,7 @@ func TestNewFormatIsExportedAndRecognisedAsUBL(t *testing.T) {
 	registerBills(t)
 	original := mapAll(t, bills(firstBill))[0]
 	var exported strings.Builder
-	if _, err := ubl.Write(&exported, original); err != nil {
+	if _, err := ubl.WriteWith(&exported, original, ubl.Additions{}); err != nil {
 		t.Fatal(err)
 	}
 	twin := mapAll(t, exported.String())[0]

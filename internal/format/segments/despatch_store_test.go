@@ -34,7 +34,7 @@ func TestStoredShipmentsKeepTheirQuantities(t *testing.T) {
 	segments.CheckRandomShipments(t, 4, func(t *testing.T, d *model.Document) *model.Document {
 		d.ID = uuid.Must(uuid.NewV7())
 		var b pgx.Batch
-		if err := documents.Queue(&b, "acme", []documents.Row{{Document: d, State: documents.StateLive, Revision: 1}}); err != nil {
+		if err := documents.QueueInParts(&b, []documents.Row{{Partner: "acme", Document: d, State: documents.StateLive, Revision: 1}}, func() error { return nil }); err != nil {
 			t.Fatal(err)
 		}
 		if err := pool.SendBatch(t.Context(), &b).Close(); err != nil {

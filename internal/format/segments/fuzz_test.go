@@ -133,7 +133,7 @@ func held(t interface{ Fatalf(string, ...any) }, ic *edi.Interchange, text []byt
 		}
 		d.ID = uuid.UUID{1}
 		var batch pgx.Batch
-		if err := documents.Queue(&batch, "acme", []documents.Row{{Document: d, State: documents.StateLive}}); err != nil {
+		if err := documents.QueueInParts(&batch, []documents.Row{{Partner: "acme", Document: d, State: documents.StateLive}}, func() error { return nil }); err != nil {
 			t.Fatalf("rows: %v", err)
 		}
 	}

@@ -404,7 +404,7 @@ func FuzzReadAndMap(f *testing.F) {
 				t.Fatalf("attachment %d: %d bytes, listed with %d, error %v", s.Attachment, file.Len(), s.Size, err)
 			}
 		}
-		if class, _ := compare.Classify(base.side, r.side); class == compare.Formatting && r.doc.GuardContent() != base.doc.GuardContent() {
+		if class := compare.Diff(base.side, r.side, compare.Names{}).Class; class == compare.Formatting && r.doc.GuardContent() != base.doc.GuardContent() {
 			t.Fatal("different content was classified as formatting")
 		}
 	})

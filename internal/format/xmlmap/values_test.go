@@ -135,7 +135,7 @@ func TestXMLValues(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 			var file strings.Builder
-			remarks, err := ubl.Write(&file, d)
+			remarks, err := ubl.WriteWith(&file, d, ubl.Additions{})
 			if err != nil || slices.ContainsFunc(remarks, func(r ubl.Remark) bool { return r.Kind == ubl.Inconsistent }) {
 				t.Errorf("export: %v, %v", err, remarks)
 			}

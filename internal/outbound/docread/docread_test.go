@@ -45,7 +45,7 @@ func store(t *testing.T, rows int, segments string) (docread.Reader, *budget, uu
 		d.Segments = json.RawMessage(segments)
 	}
 	pool, batch, b := pgtest.New(t), &pgx.Batch{}, &budget{}
-	if err := documents.Queue(batch, "acme", []documents.Row{{Document: d, State: documents.StateLive}}); err != nil {
+	if err := documents.QueueInParts(batch, []documents.Row{{Partner: "acme", Document: d, State: documents.StateLive}}, func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
 	if err := pool.SendBatch(t.Context(), batch).Close(); err != nil {
@@ -133,7 +133,7 @@ func TestEachReadsGroupsWithinMaxDirect(t *testing.T) {
 		partner := []string{"acme", "bolt"}[i%2]
 		d := &model.Document{ID: uuid.New(), Class: model.ClassInvoice, Number: strconv.Itoa(i), LineCount: 1,
 			Lines: []model.Line{{Detail: &model.LineDetail{Serials: []string{strings.Repeat("s", 20_000)}}}}}
-		if err := documents.Queue(&batch, partner, []documents.Row{{Document: d, State: documents.StateLive}}); err != nil {
+		if err := documents.QueueInParts(&batch, []documents.Row{{Partner: partner, Document: d, State: documents.StateLive}}, func() error { return nil }); err != nil {
 			t.Fatal(err)
 		}
 		refs = append(refs, documents.Ref{Partner: partner, ID: d.ID})

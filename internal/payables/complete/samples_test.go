@@ -124,7 +124,7 @@ func completed(t testing.TB, in Input) *Result {
 	}
 	if r.Complete() {
 		var again bytes.Buffer
-		_, err := ubl.Write(&again, r.Document)
+		_, err := ubl.WriteWith(&again, r.Document, ubl.Additions{})
 		if head, _, _ := bytes.Cut(again.Bytes(), []byte("DocumentCurrencyCode")); err != nil || !bytes.HasPrefix(r.UBL, head) {
 			t.Fatalf("the notes of invoice %s differ from those that the writer gives: %v\n%s", in.Document.Number, err, head)
 		}

@@ -161,7 +161,7 @@ func TestAScanNamesTheSameDuplicatesAsAGateway(t *testing.T) {
 	found, rules, originals := map[string]string{}, map[string]string{}, map[string]string{}
 	for _, g := range result.Groups {
 		for _, m := range g.Members[1:] {
-			rule, isRule := posting.Find(m.Reason.Code)
+			rule, isRule := postingRule(m.Reason.Code)
 			switch {
 			case isRule:
 				found[m.Source.Path] = rule.Action.String() + " " + rule.Name
@@ -201,4 +201,15 @@ func TestAScanNamesTheSameDuplicatesAsAGateway(t *testing.T) {
 			t.Errorf("no generated file has the outcome %q", outcome)
 		}
 	}
+}
+
+func postingRule(name string) (posting.Rule, bool) {
+	for _, table := range posting.Tables() {
+		for _, rule := range table.Rules {
+			if rule.Name == name {
+				return rule, true
+			}
+		}
+	}
+	return posting.Rule{}, false
 }

@@ -45,16 +45,8 @@ func (q Query) Terms() []string {
 	return slices.Compact(terms)
 }
 
-// Find looks for the party that an invoice names in an organisation's register; see [Identify].
-func Find(ctx context.Context, q pgrows.Querier, organisation string, party identity.Claim, from Sender) (Match, error) {
-	matches, err := FindAll(ctx, q, []Query{{organisation, party, from}})
-	if err != nil {
-		return Match{}, err
-	}
-	return matches[0], nil
-}
-
-// FindAll returns the result of each query. It uses one statement, which looks up each distinct term once.
+// FindAll looks for the party of each query in its register; see [Identify]. It uses one statement, which looks up each
+// distinct term once.
 func FindAll(ctx context.Context, q pgrows.Querier, queries []Query) ([]Match, error) {
 	var organisations, terms []string
 	positions := map[[2]string]int{}

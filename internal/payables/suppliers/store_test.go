@@ -63,10 +63,11 @@ func TestInvoicesAreMatchedWithTheRegister(t *testing.T) {
 		p.Role = "supplier"
 		d := &model.Document{}
 		d.Detail.Parties = []model.Party{p}
-		m, err := Find(t.Context(), s.Pool, "north", identity.ClaimOf(d, "supplier"), from)
+		matches, err := FindAll(t.Context(), s.Pool, []Query{{"north", identity.ClaimOf(d, "supplier"), from}})
 		if err != nil {
 			t.Fatal(err)
 		}
+		m := matches[0]
 		if m.Outcome == Found {
 			return m.Supplier.VendorNumber
 		}

@@ -126,18 +126,6 @@ func (u *unpadded) Read(b []byte) (int, error) {
 	}
 }
 
-// IsTextual reports whether a transfer encoding is line-based (7bit, quoted-printable or base64), in which case line
-// ends may be changed in transit. An empty encoding is treated as binary.
-//
-// Deprecated: The gateway does not use this function. It is kept for compatibility.
-func IsTextual(encoding string) bool {
-	switch ParseValue(encoding).Word {
-	case "7bit", "8bit", "7-bit", "8-bit", "quoted-printable", "base64":
-		return true
-	}
-	return false
-}
-
 // IsBase64 reports whether text consists only of base64 characters and white space, and is not blank.
 func IsBase64(text []byte) bool {
 	for _, c := range text {

@@ -237,7 +237,7 @@ func TestNoDigitIsLost(t *testing.T) {
 				t.Fatal(err)
 			}
 			var file bytes.Buffer
-			if _, err := ubl.Write(&file, &back.Document); err != nil {
+			if _, err := ubl.WriteWith(&file, &back.Document, ubl.Additions{}); err != nil {
 				t.Fatal(err)
 			}
 			sameInUBL(t, f, file.Bytes())

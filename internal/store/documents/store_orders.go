@@ -12,21 +12,6 @@ import (
 	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
-// PartnersWithOrders returns the partners from which an order has been received. It reads one index entry for each.
-func PartnersWithOrders(ctx context.Context, q Querier) ([]string, error) {
-	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
-with recursive ordering (id) as (
-  select min(partner_id) from document where class = 'order' and not test
-  union all
-  select (select min(partner_id) from document where class = 'order' and not test and partner_id > o.id)
-  from ordering o where o.id is not null)
-select id from ordering where id is not null`)
-	if err != nil {
-		return nil, fmt.Errorf("find the partners that have orders: %w", err)
-	}
-	return list, nil
-}
-
 // HaveOrders returns those of the partners from which an order has been received.
 func HaveOrders(ctx context.Context, q Querier, partners []string) ([]string, error) {
 	list, err := pgrows.All(ctx, q, pgx.RowTo[string], `
@@ -38,38 +23,12 @@ where id = (select min(partner_id) from document where class = 'order' and not t
 	return list, nil
 }
 
-// OrderIsIndexed reports whether EachCitingOrders can find documents by this order number.
+// OrderIsIndexed reports whether [Refs.EachCiting] can find documents by this order number.
 func OrderIsIndexed(number string) bool { return len(number) <= model.MaxIndexed }
 
-// CitingOrders returns the partner's documents of the given classes whose header cites one of the orders. It omits test
-// documents.
-//
-// Deprecated: Use [EachCitingOrders], which also finds other spellings of the numbers.
-func CitingOrders(ctx context.Context, q Querier, partner string, orders, classes []string) ([]uuid.UUID, error) {
-	list, err := pgrows.All(ctx, q, pgx.RowTo[uuid.UUID], `
-select d.document_id from unnest($2::text[]) as o (number) cross join lateral (
-  select document_id, class, test from document
-  where partner_id = $1 and order_reference = o.number and octet_length(order_reference) <= 140 offset 0) as d
-where d.class = any($3) and not d.test
-order by 1`, partner, orders, classes)
-	if err != nil {
-		return nil, fmt.Errorf("find the documents of orders of %s: %w", partner, err)
-	}
-	return list, nil
-}
-
-// EachCitingOrders visits the partner's documents whose header may cite one of the orders: the numbers are equal but for
-// case, zeros and characters other than ASCII letters and digits. It omits test documents. Only the ID, Class, TypeCode
-// and OrderReference of d are set, and d is reused.
-func EachCitingOrders(ctx context.Context, q Querier, partner string, orders []string, visit func(order string, d *model.Document)) error {
-	refs := make(Refs, len(orders))
-	for i, number := range orders {
-		refs[i] = Ref{Partner: partner, Number: number}
-	}
-	return refs.EachCiting(ctx, q, func(order Ref, d *model.Document) { visit(order.Number, d) })
-}
-
-// EachCiting is like [EachCitingOrders] for orders that are given by Partner and Number.
+// EachCiting visits the documents whose header may cite one of the orders, which are given by Partner and Number: the
+// numbers are equal but for case, zeros and characters other than ASCII letters and digits. It omits test documents. Only
+// the ID, Class, TypeCode and OrderReference of d are set, and d is reused.
 func (refs Refs) EachCiting(ctx context.Context, q Querier, visit func(order Ref, d *model.Document)) error {
 	var partners, numbers []string
 	for _, r := range refs {

@@ -15,7 +15,7 @@ import (
 const (
 	// searchedText is the searchable text of a row of the table document.
 	searchedText = `search_text(number, payable::text, tax_inclusive::text, coalesce(tax_exclusive, line_total)::text)`
-	// searchCursor is the last document that a pass of IndexForSearch has examined. The pass's name must follow.
+	// searchCursor is the last document that a pass of AdvanceSearch has examined. The pass's name must follow.
 	searchCursor = `select coalesce(max(document_id::text)::uuid, '00000000-0000-0000-0000-000000000000') as id
 		from document_search_cursor where pass = `
 
@@ -27,16 +27,11 @@ const (
 	searchOverlap = 2000
 )
 
-// IndexForSearch adds documents to the index that Find uses. Each call examines up to limit documents per pass, and
-// reports whether more are waiting. Concurrent calls are safe.
+// AdvanceSearch passes to add the documents that the index of Find lacks; see AddToSearch. Each call examines up to limit
+// documents per pass, and reports whether more are waiting. Concurrent calls are safe.
 //
 // Documents do not commit in the order of their IDs. The first pass therefore stays searchDelay behind the oldest open
 // transaction, and a second one examines each document again after idSlack.
-func (s Store) IndexForSearch(ctx context.Context, now time.Time, limit int) (more bool, err error) {
-	return s.AdvanceSearch(ctx, now, limit, func(refs Refs) error { return s.AddToSearch(ctx, refs) })
-}
-
-// AdvanceSearch is like IndexForSearch, but passes the documents to add.
 func (s Store) AdvanceSearch(ctx context.Context, now time.Time, limit int, add func(Refs) error) (more bool, err error) {
 	var open time.Duration
 	if err := s.Pool.QueryRow(ctx, `
@@ -59,7 +54,7 @@ func (s Store) AdvanceSearch(ctx context.Context, now time.Time, limit int, add 
 	return false, nil
 }
 
-// RewindIndexes makes IndexForSearch and IndexSellers examine the documents since a time again, because some have been
+// RewindIndexes makes AdvanceSearch and AdvanceSellers examine the documents since a time again, because some have been
 // stored long after they got their IDs.
 func (s Store) RewindIndexes(ctx context.Context, since time.Time) error {
 	if _, err := s.Pool.Exec(ctx, `
@@ -82,7 +77,7 @@ func (s Store) AddToSearch(ctx context.Context, refs Refs) error {
 }
 
 // Find returns the latest documents of the partners, at most limit, that match t and are older than the document
-// before. It reads the documents that IndexForSearch has not reached directly, so a document is found as soon as it has
+// before. It reads the documents that AdvanceSearch has not reached directly, so a document is found as soon as it has
 // committed. The gap says whether other matches may have been passed over.
 func (s Store) Find(ctx context.Context, partners []string, t search.Term, before uuid.UUID, limit int) ([]Ref, search.Gap, error) {
 	if t.Empty() {

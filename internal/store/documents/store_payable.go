@@ -137,41 +137,6 @@ func LoadHeaders(ctx context.Context, q Querier, partner string, ids []uuid.UUID
 	return load(ctx, q, partner, ids, WithDetail)
 }
 
-// TwinsOf returns, for each of a partner's invoices, up to MaxTwins live invoices that have its Row.Fingerprint and another
-// key, oldest first.
-func TwinsOf(ctx context.Context, q Querier, partner string, ids []uuid.UUID) (map[uuid.UUID][]Twin, error) {
-	partners, ids := refsOf(partner, ids).Arrays()
-	twins := map[uuid.UUID][]Twin{}
-	var invoices, keys []uuid.UUID // those of one fingerprint
-	var key uuid.UUID
-	var t Twin
-	add := func() {
-		for i, id := range invoices {
-			if keys[i] != key && len(twins[id]) < MaxTwins {
-				twins[id] = append(twins[id], t)
-			}
-		}
-		t = Twin{}
-	}
-	// Each fingerprint is looked up once, and a header is built only for the rows that are returned.
-	if err := pgrows.Each(ctx, q, []any{&invoices, &keys, &key, &t.Partner, &t.ID, &t.Number, &t.Header}, add, `
-		select g.invoices, g.keys, t.erp_key, t.partner_id, t.document_id, t.number, `+twinHeader+`
-		from (
-			select d.fingerprint, array_agg(id) as invoices, array_agg(d.erp_key) as keys
-			from unnest($1::text[], $2::uuid[]) as k (partner, id)
-			cross join lateral (select fingerprint, erp_key from document where partner_id = partner and `+pgrows.Seek("document_id", "id")+`) as d
-			where d.fingerprint is not null and d.erp_key is not null group by 1) as g
-		cross join lateral (
-			select partner_id, document_id, erp_key, number, class, detail from document
-			where fingerprint = g.fingerprint and erp_key is not null and state = 'live' and superseded_by is null and cancelled_by is null
-				and (cardinality(g.keys) > 1 or erp_key <> g.keys[1])
-			order by document_id limit `+strconv.Itoa(MaxTwins+1)+`) as t
-		order by t.document_id`, partners, ids); err != nil {
-		return nil, fmt.Errorf("find the twins of invoices: %w", err)
-	}
-	return twins, nil
-}
-
 // InvoicesAfter returns up to limit invoices that a partner sent after a given document, oldest first.
 func InvoicesAfter(ctx context.Context, q Querier, after Ref, limit int) (Refs, error) {
 	ids, err := pgrows.All(ctx, q, pgx.RowTo[uuid.UUID], `

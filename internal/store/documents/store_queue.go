@@ -2,7 +2,6 @@ package documents
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -57,24 +56,9 @@ const (
 	detailBytesAtOnce = 4 << 20
 )
 
-// Queue adds statements to b that insert one partner's documents, lines and packages. Every Document in rows must have
-// a distinct ID. If Queue returns an error, nothing was queued.
-func Queue(b *pgx.Batch, partnerID string, rows []Row) error {
-	rows = slices.Clone(rows)
-	for i := range rows {
-		rows[i].Partner = partnerID
-	}
-	var next pgx.Batch // so that an error leaves b as it was
-	if err := QueueInParts(&next, rows, func() error { return nil }); err != nil {
-		return err
-	}
-	b.QueuedQueries = append(b.QueuedQueries, next.QueuedQueries...)
-	return nil
-}
-
-// QueueInParts is like Queue for the documents of any partners, and calls flush after each full statement. If flush
-// sends and empties b, the encoded rows of a long document, of which the driver makes two more copies, are never all in
-// memory. After an error, the transaction must be rolled back.
+// QueueInParts adds statements to b that insert documents, lines and packages, and calls flush after each full statement.
+// Every Document in rows must have a distinct ID. If flush sends and empties b, the encoded rows of a long document, of
+// which the driver makes two more copies, are never all in memory. After an error, the transaction must be rolled back.
 func QueueInParts(b *pgx.Batch, rows []Row, flush func() error) error {
 	if len(rows) == 0 {
 		return nil

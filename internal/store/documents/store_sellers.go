@@ -12,17 +12,11 @@ import (
 	"github.com/edigw/edigw/internal/postgres/pgpartition"
 )
 
-// IndexSellers records the sellers that are not named like their partner, so that Sellers and OfSellers find them.
-// partnerNames maps partner IDs to names. Each call examines up to limit documents per pass, and reports whether more
-// are waiting. Concurrent calls are safe.
+// AdvanceSellers passes to add the documents whose sellers have yet to be recorded; see AddSellers. Each call examines up
+// to limit documents per pass, and reports whether more are waiting. Concurrent calls are safe.
 //
 // Documents do not commit in the order of their IDs. One pass therefore follows the newest documents, and a second
 // one examines each document again when no transaction can still add an older one.
-func (s Store) IndexSellers(ctx context.Context, partnerNames map[string]string, now time.Time, limit int) (more bool, err error) {
-	return s.AdvanceSellers(ctx, now, limit, func(refs Refs) error { return s.AddSellers(ctx, partnerNames, refs) })
-}
-
-// AdvanceSellers is like IndexSellers, but passes the documents to add.
 func (s Store) AdvanceSellers(ctx context.Context, now time.Time, limit int, add func(Refs) error) (more bool, err error) {
 	for pass, until := range map[string]time.Time{"newest": now.Add(time.Minute), "settled": now.Add(-idSlack)} {
 		full, err := s.advanceIndex(ctx, "document_seller_cursor", pass, until, limit, add)

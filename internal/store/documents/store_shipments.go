@@ -100,8 +100,8 @@ func (s Store) IndexShipments(ctx context.Context) (more bool, err error) {
 // amongAdvices restricts a query to the IDs in $1, unless that is null.
 const amongAdvices = ` and ($1::uuid[] is null or array_position($1, document_id) is not null)`
 
-// UnconvertedShipments returns the next advices for IndexShipments or, if there are none, for QueueOutdatedShipments. It
-// omits the skipped ones.
+// UnconvertedShipments returns the next advices for IndexShipments or, if there are none, for QueueOutdatedShipmentsOf.
+// It omits the skipped ones.
 func (s Store) UnconvertedShipments(ctx context.Context, skipped []uuid.UUID, limit int) (refs Refs, err error) {
 	for _, condition := range []string{unindexedShipment, outdatedShipment} {
 		if refs, err = pgrows.All(ctx, s.Pool, scanPartnerAndID, `
@@ -169,28 +169,15 @@ func indexShipments(ctx context.Context, tx pgx.Tx, partner string, ids []uuid.U
 // outdatedShipment selects the indexed despatch advices whose keys an earlier release has derived.
 const outdatedShipment = `class = 'despatch' and shipment_tracked is null and shipment_indexed and received_at > now() - interval '1 year'`
 
-// HasOutdatedShipments reports whether QueueOutdatedShipments could find an advice.
-func HasOutdatedShipments(ctx context.Context, q Querier) (bool, error) {
-	found, err := pgrows.All(ctx, q, pgx.RowTo[bool], `select true from document where `+outdatedShipment+` order by received_at desc limit 1`)
-	if err != nil {
-		return false, fmt.Errorf("look for despatch advices of earlier releases: %w", err)
-	}
-	return len(found) > 0, nil
-}
-
-// QueueOutdatedShipments queues a statement that locks up to limit despatch advices of earlier releases, newest first.
-func QueueOutdatedShipments(b *pgx.Batch, limit int, found func(*Candidate)) {
-	QueueOutdatedShipmentsOf(b, nil, limit, found)
-}
-
-// QueueOutdatedShipmentsOf is like QueueOutdatedShipments, but considers only the given advices, unless among is nil.
+// QueueOutdatedShipmentsOf queues a statement that locks up to limit despatch advices of earlier releases, newest first.
+// It considers only the given advices, unless among is nil.
 func QueueOutdatedShipmentsOf(b *pgx.Batch, among []uuid.UUID, limit int, found func(*Candidate)) {
 	b.Queue(`select true, `+candidateColumns+` from document where `+outdatedShipment+amongAdvices+`
 		order by received_at desc limit $2 for no key update skip locked`, among, limit).
 		Query(func(rows pgx.Rows) error { return scanCandidates(rows, func(_ bool, c *Candidate) { found(c) }) })
 }
 
-// QueueCurrentShipment adds keys to an advice that QueueOutdatedShipments has locked, which is then no longer outdated.
+// QueueCurrentShipment adds keys to an advice that QueueOutdatedShipmentsOf has locked, which is then no longer outdated.
 func QueueCurrentShipment(b *pgx.Batch, c *Candidate, keys []shipment.Key) {
 	b.Queue(`insert into document_shipment (partner_id, document_id, shipment_key)
 		select $1, $2, unnest($3::int8[]) on conflict do nothing`, c.Partner, c.ID, keys)

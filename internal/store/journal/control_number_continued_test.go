@@ -95,7 +95,7 @@ func TestNoControlNumberIsIssuedTwice(t *testing.T) {
 				number, err = n.Next(t.Context(), partner, journal.AcknowledgementScope)
 			case kind == 1 && step > 30:
 				err = errors.Join(n.Reserve(t.Context(), partner), pgx.BeginFunc(t.Context(), pool, func(tx pgx.Tx) (err error) {
-					number, err = n.Consecutive(t.Context(), tx, partner, "documents "+partner, first)
+					number, err = n.ConsecutiveFrom(t.Context(), tx, partner, "documents "+partner, first, 0)
 					return err
 				}))
 			default:

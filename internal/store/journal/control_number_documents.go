@@ -96,13 +96,6 @@ func lockAcknowledgementCounter(ctx context.Context, tx RowQuerier, partner stri
 	return next, err
 }
 
-// Consecutive takes the next number of a document counter in tx, so that a rollback leaves no gap. The number is at
-// least first; 0 means the lowest free number. The caller must serialise the transactions of one partner. If the
-// counter is new and first is too low, the error is a *NumberUsedError.
-func (n *Numbers) Consecutive(ctx context.Context, tx RowQuerier, partner, scope string, first int64) (int64, error) {
-	return n.ConsecutiveFrom(ctx, tx, partner, scope, first, 0)
-}
-
 // LowestFree returns the lowest number, not below first, that a partner's acknowledgements have left to its documents.
 // It is final once Reserve has been called for the partner.
 func LowestFree(ctx context.Context, tx RowQuerier, partner string, first int64) (int64, error) {
@@ -113,8 +106,10 @@ func LowestFree(ctx context.Context, tx RowQuerier, partner string, first int64)
 	return max(floor, first+skipped), nil
 }
 
-// ConsecutiveFrom is like Consecutive, and also skips the numbers below lowest. A hub's counter for the address of another
-// partner needs that partner's LowestFree.
+// ConsecutiveFrom takes the next number of a document counter in tx, so that a rollback leaves no gap. The number is at
+// least first; 0 means the lowest free number. It also skips the numbers below lowest, because a hub's counter for the
+// address of another partner needs that partner's LowestFree. The caller must serialise the transactions of one partner.
+// If the counter is new and first is too low, the error is a *NumberUsedError.
 func (n *Numbers) ConsecutiveFrom(ctx context.Context, tx RowQuerier, partner, scope string, first, lowest int64) (int64, error) {
 	const take = `
 		update control_number

@@ -117,13 +117,8 @@ func queueDeliveries(b *pgx.Batch, ds []*Delivery, onConflict string) {
 	queueDiagnoses(b, ds)
 }
 
-// Origin returns the DeliveredBy and AS4 fields of one of the partner's deliveries. They are zero if it has been purged.
-func Origin(ctx context.Context, q RowQuerier, partner string, delivery uuid.UUID) (deliveredBy string, as4 *header.Correlation, err error) {
-	d, err := Carriage(ctx, q, partner, delivery)
-	return d.DeliveredBy, d.AS4, err
-}
-
-// Carriage is like Origin, but returns a row in which Charset is set too.
+// Carriage returns the DeliveredBy, AS4 and Charset fields of one of the partner's deliveries. They are zero if it has
+// been purged.
 func Carriage(ctx context.Context, q RowQuerier, partner string, delivery uuid.UUID) (d Delivery, err error) {
 	err = q.QueryRow(ctx, `
 		select coalesce(delivered_by, ''), as4, coalesce(charset, '') from delivery

@@ -28,12 +28,8 @@ func (r Reader) WithoutNumbers(ctx context.Context, limit int) ([]*Delivery, err
 	return r.withoutNumbers(ctx, "", limit)
 }
 
-// HeldWithoutNumbers is like WithoutNumbers, but returns only interchanges that were held as drift.
-func (r Reader) HeldWithoutNumbers(ctx context.Context, limit int) ([]*Delivery, error) {
-	return r.withoutNumbers(ctx, ` and verdict || '' = 'drift'`, limit)
-}
-
-// WithoutNumbersExcept is WithoutNumbers, or HeldWithoutNumbers if held is set, but omits the given deliveries.
+// WithoutNumbersExcept is like WithoutNumbers, but omits the given deliveries. If held is set, it returns only
+// interchanges that were held as drift.
 func (r Reader) WithoutNumbersExcept(ctx context.Context, skipped []uuid.UUID, held bool, limit int) ([]*Delivery, error) {
 	return r.withoutNumbers(ctx, ` and array_position($2::uuid[], delivery_id) is null and (not $3 or verdict || '' = 'drift')`,
 		limit, skipped, held)

@@ -134,24 +134,6 @@ const readOnePartner = `
 		and not ` + eventsAhead + `
 	order by o.xid, o.event_id limit $4::bigint`
 
-// Unread returns the partners that have an event after their cursor. It omits a partner whose events have the
-// transaction IDs of another cluster, until [Outgoing.Look] has renumbered them.
-//
-// Deprecated: Use [FeedWatch], which does not visit every partner.
-func (f Feed) Unread(ctx context.Context, cursors map[string]Place) ([]string, error) {
-	partners, xids, ids := cursorArrays(cursors)
-	list, err := pgrows.All(ctx, f.Pool, pgx.RowTo[string], `
-		select c.partner_id from unnest($1::text[], $2::text[], $3::uuid[]) as c (partner_id, xid, event_id) cross join lateral (
-			select xid, event_id from outbox where partner_id = c.partner_id collate "C"
-			order by xid desc, event_id desc limit 1) as last
-		where (last.xid, last.event_id) > (c.xid::xid8, c.event_id) and last.xid <= pg_snapshot_xmax(pg_current_snapshot())
-		order by 1`, partners, xids, ids)
-	if err != nil {
-		return nil, fmt.Errorf("look for unread events: %w", err)
-	}
-	return list, nil
-}
-
 // EventTypes expands patterns such as document.* to event types. If a pattern matches nothing, types is nil and
 // unknown is set to that pattern.
 func EventTypes(patterns ...string) (types []string, unknown string) {

@@ -38,11 +38,6 @@ type Placement struct {
 	Collect time.Duration
 }
 
-// QueueDocumentTask is QueuePlacedTask with strict order.
-func QueueDocumentTask(b *pgx.Batch, e Event, target string) error {
-	return QueuePlacedTask(b, e, target, Placement{})
-}
-
 // QueuePlacedTask queues the statements that write e and put a TaskDocument for it at the end of the partner's queue
 // at an ordered target. Collecting tasks that it has to wait for become due, unless it is collecting too. The caller
 // must hold a lock that keeps others from adding to that queue until it commits.

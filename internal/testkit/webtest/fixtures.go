@@ -110,11 +110,11 @@ func (r *Rig) Stock(partner string, n int, change func(i int, d *model.Document)
 		if change != nil {
 			change(i, d)
 		}
-		rows[i] = documents.Row{Document: d, State: documents.StateLive, MessageID: "unb:stock", Revision: 1}
+		rows[i] = documents.Row{Partner: partner, Document: d, State: documents.StateLive, MessageID: "unb:stock", Revision: 1}
 		ids = append(ids, d.ID.String())
 	}
 	var b pgx.Batch
-	if err := documents.Queue(&b, partner, rows); err != nil {
+	if err := documents.QueueInParts(&b, rows, func() error { return nil }); err != nil {
 		r.T.Fatal(err)
 	}
 	if err := r.Pool.SendBatch(r.T.Context(), &b).Close(); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/edigw/edigw/internal/payables/matching"
 	"github.com/edigw/edigw/internal/payables/payment"
 	"github.com/edigw/edigw/internal/projection"
+	"github.com/edigw/edigw/internal/projection/indexes"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/transport/submit"
@@ -143,7 +144,8 @@ func (r *Rig) Assess() {
 // AssessWithoutMatching decides the payment statuses that do not have to wait for matching.
 func (r *Rig) AssessWithoutMatching() {
 	r.T.Helper()
-	p := &payment.Projection{Store: r.Services.Payments, Matcher: r.Matcher(), IndexHeld: r.Gateway.IndexHeldNumbers}
+	p := &payment.Projection{Store: r.Services.Payments, Matcher: r.Matcher(),
+		IndexHeld: indexes.Indexer{Gateway: r.Gateway}.HeldNumbers}
 	for more := true; more; {
 		var err error
 		if more, err = p.Pass(r.T.Context()); err != nil && !errors.Is(err, projection.ErrWaiting) {

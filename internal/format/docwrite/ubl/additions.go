@@ -27,7 +27,12 @@ type Attachment struct {
 	Content             []byte
 }
 
-// WriteWith is like Write, with additions.
+// WriteWith writes d and the additions to w as UBL 2.1 in UTF-8. d must be an invoice, credit note or debit note,
+// including its lines. It returns remarks on missing, derived and omitted values. A remark that applies to several lines
+// is returned only once.
+//
+// If d cannot be written as UBL, the error is an *Unfit and nothing was written. Any other error comes from w, and the
+// output is incomplete.
 func WriteWith(w io.Writer, d *model.Document, a Additions) ([]Remark, error) {
 	o := newOut(w, d)
 	o.added = a

@@ -40,7 +40,7 @@ func TestEveryExportAddsUpOrSaysSo(t *testing.T) {
 		text, err := os.ReadFile(path)
 		for _, d := range all(text) {
 			var file strings.Builder
-			remarks, err := Write(&file, d)
+			remarks, err := WriteWith(&file, d, Additions{})
 			if _, unfit := errors.AsType[*Unfit](err); unfit {
 				continue
 			}

@@ -21,7 +21,7 @@ func mutilated(t *testing.T) iter.Seq2[string, []byte] {
 		for _, name := range ours(t) {
 			for path, d := range variants(t, message(t, name+".edi")) {
 				var b bytes.Buffer
-				_, err := Write(&b, d)
+				_, err := WriteWith(&b, d, Additions{})
 				var unfit *Unfit
 				switch {
 				case errors.As(err, &unfit):

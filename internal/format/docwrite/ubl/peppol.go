@@ -20,7 +20,7 @@ const (
 	peppolProcess       = "urn:fdc:peppol.eu:2017:poacc:billing:01:1.0"
 )
 
-// WritePeppol is like Write, but declares Peppol BIS Billing 3.0. Instead of remarks, it returns the required values
+// WritePeppol is like WriteWith, but declares Peppol BIS Billing 3.0. Instead of remarks, it returns the required values
 // that d lacks and the rules of Peppol that it breaks; the output must not be sent if there are any. It checks only
 // the rules for which it can name the field at fault. The caller finds omitted values and the remaining violations by
 // reading the output back, which validates it like a received invoice.

@@ -102,7 +102,7 @@ func message(t testing.TB, name string) *model.Document {
 func written(t testing.TB, d *model.Document) (string, []Remark) {
 	t.Helper()
 	var b bytes.Buffer
-	list, err := Write(&b, d)
+	list, err := WriteWith(&b, d, Additions{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 )
 
-// Resolve returns a copy of d that states the amounts which Write would derive, and the remarks on deriving them. In
+// Resolve returns a copy of d that states the amounts which WriteWith would derive, and the remarks on deriving them. In
 // the copy, every line has a number and an amount and counts towards the totals, and every allowance, charge and tax has
 // an amount. The seller and the buyer are parties with the roles "supplier" and "buyer", the accounts to pay to belong
 // to the payee or else to the seller, and DueDate is the day on which the whole amount is due.

@@ -215,6 +215,6 @@ func TestNothingOfPaymentIsLost(t *testing.T) {
 func paid(t *testing.T, d *model.Document) string {
 	t.Helper()
 	var b bytes.Buffer
-	list, err := Write(&b, d)
+	list, err := WriteWith(&b, d, Additions{})
 	return fmt.Sprint(b.String(), list, err)
 }

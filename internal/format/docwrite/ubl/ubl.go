@@ -25,16 +25,6 @@ const ContentType = "application/xml"
 // customization is BT-24: the core of EN 16931, without extensions.
 const customization = "urn:cen.eu:en16931:2017"
 
-// Write writes d to w as UBL 2.1 in UTF-8. d must be an invoice, credit note or debit note, including its lines. Write
-// returns remarks on missing, derived and omitted values. A remark that applies to several lines is returned only
-// once.
-//
-// If d cannot be written as UBL, the error is an *Unfit and nothing was written. Any other error comes from w, and the
-// output is incomplete.
-func Write(w io.Writer, d *model.Document) ([]Remark, error) {
-	return newOut(w, d).write()
-}
-
 func newOut(w io.Writer, d *model.Document) *out {
 	o := &out{x: newWriter(w), d: d, invoice: d.Detail.Invoice, credit: d.IsCredit(), guide: guideOf(d)}
 	if o.invoice == nil {

@@ -137,7 +137,7 @@ func samples(t *testing.T, each func(name string, content []byte)) {
 				d.Currency = "USD" // most 810s name none
 			}
 			var b bytes.Buffer
-			_, err := Write(&b, d)
+			_, err := WriteWith(&b, d, Additions{})
 			var unfit *Unfit
 			name := fmt.Sprintf("%s, message %d", filepath.Base(path), i+1)
 			switch {

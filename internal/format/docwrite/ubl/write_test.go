@@ -53,7 +53,7 @@ func TestUnfit(t *testing.T) {
 	} {
 		t.Run(what+" is no UBL, and nothing is written", func(t *testing.T) {
 			var b bytes.Buffer
-			list, err := Write(&b, of(t, want.text))
+			list, err := WriteWith(&b, of(t, want.text), Additions{})
 			var unfit *Unfit
 			if !errors.As(err, &unfit) || !strings.Contains(unfit.Reason, want.reason) {
 				t.Fatalf("got %v, want %q", err, want.reason)
@@ -251,7 +251,7 @@ func (w *brokenWriter) Write(b []byte) (int, error) {
 func TestWriterBreaks(t *testing.T) {
 	d := message(t, "invoice.edi")
 	for _, n := range []int{0, 1, 4000} {
-		if _, err := Write(&brokenWriter{n}, d); !errors.Is(err, errBroken) {
+		if _, err := WriteWith(&brokenWriter{n}, d, Additions{}); !errors.Is(err, errBroken) {
 			t.Errorf("after %d bytes: got %v", n, err)
 		}
 	}
@@ -263,7 +263,7 @@ func TestEndpointsAreWrittenAndAttachmentsRemarked(t *testing.T) {
 	d.Detail.Parties[1].Endpoint = model.Identifier{Value: "DE987654321", Scheme: "9930"}
 	d.Detail.Invoice.Supporting = []model.Supporting{{ID: "SCAN", Attachment: 1}}
 	var b bytes.Buffer
-	remarks, err := Write(&b, d)
+	remarks, err := WriteWith(&b, d, Additions{})
 	if err != nil {
 		t.Fatal(err)
 	}
