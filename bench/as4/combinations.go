@@ -188,7 +188,7 @@ func (c *combination) write(dir string, number int) error {
 // fill makes the content: interchanges of the partner's, the first with that number.
 func (p *payload) fill(first int64, partner string) {
 	if p.ubl {
-		p.content = []byte(addresses(partner).Replace(string(invoic.UBL(first, 20))))
+		p.content = []byte(addresses(partner).Replace(string(invoic.UBL(first, 20, nil))))
 		p.interchanges = [][]byte{p.content}
 		return
 	}

@@ -132,7 +132,7 @@ func (l library) message(from, to, fromGLN, toGLN string, n int) message {
 	if l.peppol {
 		m.Service, m.ServiceType, m.Action = peppolProcess, "cenbii-procid-ubl", "busdox-docid-qns::"+peppolDocument
 		const end = "</StandardBusinessDocumentHeader>"
-		mediaType, content = "application/xml", strings.Replace(string(invoic.UBL(int64(n), 20)), end, peppolScopes+end, 1)
+		mediaType, content = "application/xml", strings.Replace(string(invoic.UBL(int64(n), 20, nil)), end, peppolScopes+end, 1)
 	}
 	content = strings.NewReplacer(invoic.Sender, fromGLN, invoic.Recipient, toGLN).Replace(strings.TrimSpace(content))
 	m.Payloads = []payload{{Type: mediaType, content: []byte(content)}}

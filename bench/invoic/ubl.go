@@ -2,6 +2,7 @@ package invoic
 
 import (
 	"bytes"
+	"encoding/base64"
 	"fmt"
 	"regexp"
 	"slices"
@@ -13,9 +14,9 @@ import (
 var twentyLine = regexp.MustCompile(`LIN\+\d+\+\+(\d+):EN'PIA\+1\+([^:]+):SA\+([^:]+):IN'IMD\+F\+\+:::([^']+)'QTY\+47:(\d+):PCE'` +
 	`MOA\+203:(\d+)\.(\d\d)'PRI\+AAA:([\d.]+)[^']*'RFF[^']*'TAX\+7\+VAT\+\+\+:::(\d+)`)
 
-// UBL returns invoice n as an indented UBL 2.1 Invoice in an SBDH. Its lines repeat those of TwentyLines.
-// The number n appears as 12 digits after each "RE".
-func UBL(n int64, lines int) []byte {
+// UBL returns invoice n as an indented UBL 2.1 Invoice in an SBDH. Its lines repeat those of TwentyLines, and it embeds
+// the attachment unless that is empty. The number n appears as 12 digits after each "RE".
+func UBL(n int64, lines int, attachment []byte) []byte {
 	items := twentyLine.FindAllStringSubmatch(strings.ReplaceAll(string(twenty), "\n", ""), -1)
 	money := func(cents int) string { return fmt.Sprintf("%d.%02d", cents/100, cents%100) }
 	var body, taxes bytes.Buffer
@@ -34,7 +35,11 @@ func UBL(n int64, lines int) []byte {
 			fmt.Fprintf(&taxes, ublTax, money(basis), money(amount), rate)
 		}
 	}
-	return slices.Concat(fmt.Appendf(nil, ublHead, Sender, Recipient, n),
+	var file []byte
+	if len(attachment) > 0 {
+		file = slices.Concat([]byte(ublFileStart), base64.StdEncoding.AppendEncode(nil, attachment), []byte(ublFileEnd))
+	}
+	return slices.Concat(fmt.Appendf(nil, ublHead, Sender, Recipient, n), file,
 		fmt.Appendf(nil, ublParty, "Supplier", Sender, "Kaistrasse 14", "Luebeck", "23552", "DE999999999", "Brennholm Feinkost GmbH"),
 		fmt.Appendf(nil, ublParty, "Customer", Recipient, "Am Markt 1", "Kiel", "24103", "DE999999998", "Nordhafen Handel KG"),
 		fmt.Appendf(nil, ublTotals, money(tax), &taxes, money(net), money(net+tax)), body.Bytes(),
@@ -67,6 +72,11 @@ const (
   <cbc:DocumentCurrencyCode>EUR</cbc:DocumentCurrencyCode>
   <cac:OrderReference><cbc:ID>BE-2026-88213</cbc:ID></cac:OrderReference>
   <cac:DespatchDocumentReference><cbc:ID>LS-77120</cbc:ID></cac:DespatchDocumentReference>
+`
+	ublFileStart = `  <cac:AdditionalDocumentReference><cbc:ID>scan</cbc:ID><cac:Attachment>
+    <cbc:EmbeddedDocumentBinaryObject mimeCode="application/pdf" filename="scan.pdf">`
+	ublFileEnd = `</cbc:EmbeddedDocumentBinaryObject>
+  </cac:Attachment></cac:AdditionalDocumentReference>
 `
 	ublParty = `  <cac:Accounting%[1]sParty>
     <cac:Party>

@@ -52,7 +52,7 @@ var inputs = []input{
 
 var ubl = sync.OnceValue(func() (byLines [maxLines]string) {
 	for i := range byLines {
-		byLines[i] = string(invoic.UBL(0, 1+i))
+		byLines[i] = string(invoic.UBL(0, 1+i, nil))
 	}
 	return byLines
 })

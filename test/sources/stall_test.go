@@ -53,7 +53,7 @@ func stalledUploads(t *testing.T) (uploads []stalledUpload) {
 	check(t, err)
 	formats := map[string]func(n int) []byte{
 		"edifact": func(n int) []byte { return invoic.Long(int64(n), 1) },
-		"ubl":     func(n int) []byte { return invoic.UBL(int64(n), 1) },
+		"ubl":     func(n int) []byte { return invoic.UBL(int64(n), 1, nil) },
 		"cii":     func(n int) []byte { return bytes.ReplaceAll(cii, []byte("RE-2001"), fmt.Append(nil, "CII-", n)) },
 		"x12": func(n int) []byte {
 			return []byte(strings.NewReplacer("000000041", fmt.Sprintf("%09d", n), "INV-41", fmt.Sprint("INV-", n),
