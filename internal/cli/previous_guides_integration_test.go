@@ -17,7 +17,7 @@ import (
 
 var (
 	// commandInGuide finds the arguments of edigw in a line of a code block, in a code span or in a pipeline.
-	commandInGuide = regexp.MustCompile("(?m)(?:^ *(?:\\$ |sudo )?|`|\\$\\(|\\| )(?:bin/|\\./)?edigw ([^`|;)#\n]+)")
+	commandInGuide = regexp.MustCompile("(?m)(?:^ *(?:\\$ |sudo )?|`|\\$\\(|\\| )(?:bin/|\\./)?edigw ([^`|;()#\n]+)")
 	commandName  = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
 	flagName     = regexp.MustCompile(`^--?[a-z][a-z0-9-]*`)
 )
@@ -35,7 +35,8 @@ func TestCommandsInThePreviousReleasesGuidesStillExist(t *testing.T) {
 	for i, part := range strings.Split(strings.ReplaceAll(string(text), "\\\n", ""), "```") {
 		isCodeBlock := i%2 == 1
 		for _, m := range commandInGuide.FindAllStringSubmatch(part, -1) {
-			if !isCodeBlock && m[0][0] != '`' {
+			isProse := !isCodeBlock && m[0][0] != '`'
+			if isProse || m[1] == "--pdf-worker" { // the worker starts before the parser
 				continue
 			}
 			checked++
