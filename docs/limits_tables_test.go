@@ -53,11 +53,11 @@ var limitTables = map[string][]limit{
 		{"Bytes quarantined per partner per day, across processes", "gateway.quarantineBytes", inBytes, "Journalled without the body. New signed messages may use twice the limit."},
 	},
 	"compression": {
-		{"gzip ratio, HTTP and AS4", "httpin.DefaultMaxRatio as4.DefaultMaxRatio", asCount, "413; EBMS:0303"},
+		{"gzip ratio, HTTP and AS4", "internal/transport/httpin.DefaultMaxRatio as4.DefaultMaxRatio", asCount, "413; EBMS:0303"},
 		{"Decompressed size exempt from the gzip ratio limit", "internal/protocol/httpbody.freeRatio", inBytes, "The ratio applies"},
 		{"zlib ratio, AS2", "as2.ratio", asCount, "`decompression-failed`"},
 		{"Decompressed size exempt from the zlib ratio limit", "as2.freeRatio", inBytes, "The ratio applies"},
-		{"HTTP body, or all payloads of an AS4 message", "httpin.DefaultMaxBody as4.DefaultMaxBody", inBytes, "413; EBMS:0010"},
+		{"HTTP body, or all payloads of an AS4 message", "internal/transport/httpin.DefaultMaxBody as4.DefaultMaxBody", inBytes, "413; EBMS:0010"},
 		{"AS2 message that needs decoding", "as2.defaultMaxBytes", inBytes, "413 or a negative MDN"},
 	},
 	"as2": {
