@@ -81,7 +81,7 @@ var limitTables = map[string][]limit{
 	"as4": {
 		{"MIME parts other than the SOAP part", "as4.maxParts", asCount, "EBMS:0007"},
 		{"Parts listed in `eb:PayloadInfo` (checked as soon as the SOAP part is read)", "as4.maxParts", asCount, "EBMS:0010"},
-		{"MIME preamble or epilogue", "entity.maxPreamble as4.maxEpilogue", inBytes, "EBMS:0007"},
+		{"MIME preamble or epilogue", "internal/protocol/mimeentity.maxPreamble as4.maxEpilogue", inBytes, "EBMS:0007"},
 		{"Boundary length in bytes", "internal/protocol/mimeentity.maxBoundary", asCount, "EBMS:0007"},
 		{"Part header size", "internal/protocol/mimeentity.maxPartHeader", inBytes, "EBMS:0007"},
 		{"Folded lines in a part header", "internal/protocol/mimeentity.maxFolds", asCount, "EBMS:0007"},
