@@ -229,20 +229,6 @@ func flag(b bool) string {
 	return ""
 }
 
-// Group starts a functional group with UNG.
-func (w *Writer) Group(functionalID, reference string, t edi.MessageType) {
-	e := w.envelope
-	w.Segment("UNG", E(functionalID), E(e.Sender.ID, e.Sender.Qualifier), E(e.Recipient.ID, e.Recipient.Qualifier),
-		e.moment(), E(reference), E(t.Agency), E(t.Version, t.Release, t.AssociationCode))
-	w.group, w.messages = reference, 0
-	w.groups++
-}
-
-// EndGroup writes UNE.
-func (w *Writer) EndGroup() {
-	w.Segment("UNE", E(strconv.Itoa(w.messages)), E(w.group))
-}
-
 // Message starts a message with UNH.
 func (w *Writer) Message(reference string, t edi.MessageType) {
 	w.message, w.segments = reference, 0
@@ -253,19 +239,6 @@ func (w *Writer) Message(reference string, t edi.MessageType) {
 // EndMessage writes UNT.
 func (w *Writer) EndMessage() {
 	w.Segment("UNT", E(strconv.Itoa(w.segments+1)), E(w.message))
-}
-
-// Package writes UNO, a binary object and UNP (syntax version 4). The two Element arguments are the reference
-// identification (S020) and the object type (S021).
-func (w *Writer) Package(reference string, about, kind Element, object []byte) {
-	length := E(strconv.Itoa(len(object)))
-	end := w.LineEnd
-	w.LineEnd = "" // the object follows at once
-	w.Segment("UNO", E(reference), about, kind, length)
-	w.LineEnd = end
-	w.out = append(w.out, object...)
-	w.Segment("UNP", length, E(reference))
-	w.messages++
 }
 
 // Close writes UNZ and returns the interchange, together with the first error that occurred.

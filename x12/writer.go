@@ -170,15 +170,6 @@ func (w *Writer) value(v string) {
 	}
 }
 
-// Binary writes a BIN segment with arbitrary data (X12.6).
-func (w *Writer) Binary(data []byte) {
-	d := w.envelope.Delimiters
-	w.out = append(append(w.out, "BIN"...), d.Element)
-	w.out = append(strconv.AppendInt(w.out, int64(len(data)), 10), d.Element)
-	w.out = append(append(append(w.out, data...), d.Terminator), w.envelope.LineEnd...)
-	w.segments++
-}
-
 // Group starts a functional group. The arguments are GS01, GS02, GS03, GS06 and GS08.
 func (w *Writer) Group(functionalID, sender, recipient, reference, version string) {
 	e := w.envelope

@@ -24,15 +24,6 @@ var writers = []struct {
 	{model.ClassOrder, "ORDERS", "850", "EAN008", "EAN010", (*composer).orders, (*composer).x850},
 }
 
-// Compose arranges d as an EANCOM message of release 96A or 01B, or as an X12 transaction set of release 004010 or
-// 005010. It returns nil if the class of d cannot be written in that format.
-//
-// Compose is one step of sending a document, and its result is not yet fit to send: it skips values that have no place
-// in the message, and does not check lengths. The caller finds both by validating the message and reading it back.
-func Compose(d *model.Document, format model.Format, release string) *draft.Message {
-	return Style{}.Compose(d, format, release)
-}
-
 // Style holds the choices of a partner's guide that affect how a message is composed.
 type Style struct {
 	Roles           *roles.Set    // as the partner reads qualifiers; nil selects the profile by the message type
@@ -64,7 +55,11 @@ func EANCOMCode(messageType, release string) string {
 	return ""
 }
 
-// Compose is the function of that name in the given style.
+// Compose arranges d as an EANCOM message of release 96A or 01B, or as an X12 transaction set of release 004010 or
+// 005010. It returns nil if the class of d cannot be written in that format.
+//
+// Compose is one step of sending a document, and its result is not yet fit to send: it skips values that have no place
+// in the message, and does not check lengths. The caller finds both by validating the message and reading it back.
 func (s Style) Compose(d *model.Document, format model.Format, release string) *draft.Message {
 	for _, w := range writers {
 		if w.class != d.Class {

@@ -35,19 +35,12 @@ type Watcher struct {
 
 const (
 	job          = "baselines"
-	passInterval = time.Minute
 	defaultBatch = 500
 	// commitLag is how old a journal row must be before it is ingested. Rows are read in ID order, but may be
 	// committed out of order. A row that is later still is missed: openGap allows for that, and the duplicate
 	// statistics tolerate it.
 	commitLag = 2 * time.Minute
 )
-
-// Run calls Pass every minute until ctx ends.
-func (w *Watcher) Run(ctx context.Context) {
-	pass := func(ctx context.Context) (bool, error) { return false, w.Pass(ctx) }
-	projection.NewRunner(w.Log, projection.Projection{Name: job, Interval: passInterval, Pass: pass}).Run(ctx)
-}
 
 // Pass processes new deliveries, then reports gaps and silent partners. It stops without an error if another process
 // holds the lease.

@@ -73,12 +73,7 @@ where d.partner_id = $1 and d.document_id = $2`, partner, id, codes, string(adde
 	return nil
 }
 
-// EachSSCC passes the lowest n valid SSCCs of each of the given documents to visit.
-func EachSSCC(ctx context.Context, q Querier, partner string, ids []uuid.UUID, n int, visit func(document uuid.UUID, sscc string)) error {
-	return refsOf(partner, ids).EachSSCC(ctx, q, n, visit)
-}
-
-// EachSSCC is like the function [EachSSCC].
+// EachSSCC passes the lowest n valid SSCCs of each of the documents to visit.
 func (refs Refs) EachSSCC(ctx context.Context, q Querier, n int, visit func(document uuid.UUID, sscc string)) error {
 	partners, ids := refs.Arrays()
 	var id uuid.UUID

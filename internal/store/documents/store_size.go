@@ -118,13 +118,8 @@ from (
 ) r`
 }
 
-// HeadersThatFit returns how many of the given documents, from the first, LoadHeaders can read into about limit bytes of
-// memory. It is at least 1 unless ids is empty.
-func HeadersThatFit(ctx context.Context, q Querier, partner string, ids []uuid.UUID, limit int64) (int, error) {
-	return refsOf(partner, ids).HeadersThatFit(ctx, q, limit)
-}
-
-// HeadersThatFit is like the function [HeadersThatFit].
+// HeadersThatFit returns how many of the documents, from the first, LoadHeaders can read into about limit bytes of
+// memory. It is at least 1 unless refs is empty.
 func (refs Refs) HeadersThatFit(ctx context.Context, q Querier, limit int64) (int, error) {
 	return refs.countWithin(ctx, q, jsonSize("detail"), limit/detailFactor)
 }

@@ -52,12 +52,7 @@ type Count struct {
 	Duplicates int64 // included in All
 }
 
-// QueueCounts counts the interchanges that were delivered in a period. b must come from pgbulk.AsWritten.
-func QueueCounts(b *pgx.Batch, from, to time.Time, each func(Count)) {
-	IDsOf(from, to).QueueCounts(b, each)
-}
-
-// QueueCounts is like the function [QueueCounts], for the deliveries in s.
+// QueueCounts counts the interchanges that were delivered in s. b must come from pgbulk.AsWritten.
 func (s IDRange) QueueCounts(b *pgx.Batch, each func(Count)) {
 	b.Queue(`
 		select partner_id, case when verdict = 'refused' then verdict else outcome end, count(*), count(*) filter (where verdict = 'duplicate')
@@ -71,13 +66,8 @@ func (s IDRange) QueueCounts(b *pgx.Batch, each func(Count)) {
 	})
 }
 
-// QueueUnposted lists the interchanges that were accepted in a period although some of their messages were duplicates or
-// were held. b must come from pgbulk.AsWritten.
-func QueueUnposted(b *pgx.Batch, from, to time.Time, list *[]Interchange) {
-	IDsOf(from, to).QueueUnposted(b, list)
-}
-
-// QueueUnposted is like the function [QueueUnposted], for the deliveries in s.
+// QueueUnposted lists the interchanges that were accepted in s although some of their messages were duplicates or were
+// held. b must come from pgbulk.AsWritten.
 func (s IDRange) QueueUnposted(b *pgx.Batch, list *[]Interchange) {
 	b.Queue(`
 		select d.* from generate_series(0, 2) as l (n) cross join lateral (

@@ -140,7 +140,7 @@ func TestAsynchronousUnexplainedRejections(t *testing.T) {
 	settle := func(t *testing.T, r *rig, ref outbox.EffectRef) {
 		t.Helper()
 		a := outbox.Awaited{Pool: r.pool}
-		s, err := a.Find(t.Context(), ref)
+		s, err := a.FindAmong(t.Context(), nil, ref)
 		if err != nil {
 			t.Fatal(err)
 		}

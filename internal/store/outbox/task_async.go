@@ -23,12 +23,8 @@ func (s Awaited) Expect(ctx context.Context, step *Step, checks []string) error 
 	return saveTaskData(ctx, s.Pool, step.ref(), taskData{Checks: checks})
 }
 
-// Find returns a task in any state, or nil if it does not exist or its event has been purged.
-func (s Awaited) Find(ctx context.Context, r EffectRef) (*Step, error) {
-	return s.FindAmong(ctx, nil, r)
-}
-
-// FindAmong is like Find, but the task may also belong to one of the other partners.
+// FindAmong returns a task in any state, or nil if it does not exist or its event has been purged. The task may also
+// belong to one of the other partners.
 func (s Awaited) FindAmong(ctx context.Context, others []string, r EffectRef) (*Step, error) {
 	e, err := pgrows.One(ctx, s.Pool, func(row pgx.CollectableRow) (*Effect, error) { return scanTask(row) }, `
 		select `+taskColumns+` from effect e

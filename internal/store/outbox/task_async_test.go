@@ -27,7 +27,7 @@ func TestAsynchronousResults(t *testing.T) {
 	}
 	find := func(t *testing.T, a outbox.Awaited, ref outbox.EffectRef) *outbox.Step {
 		t.Helper()
-		s, err := a.Find(ctx, ref)
+		s, err := a.FindAmong(ctx, nil, ref)
 		if err != nil || s == nil {
 			t.Fatal(s, err)
 		}
@@ -83,7 +83,7 @@ func TestAsynchronousResults(t *testing.T) {
 	t.Run("Find returns nil for an unknown task", func(t *testing.T) {
 		_, a, ref := awaiting(t)
 		for _, other := range []outbox.EffectRef{{Partner: "bolt", Event: ref.Event, Target: "ledger"}, {Partner: "acme", Event: uuid.Nil, Target: "ledger"}, {Partner: "acme", Event: ref.Event, Target: "folder"}} {
-			if s, err := a.Find(ctx, other); s != nil || err != nil {
+			if s, err := a.FindAmong(ctx, nil, other); s != nil || err != nil {
 				t.Errorf("%v: %v, %v", other, s, err)
 			}
 		}

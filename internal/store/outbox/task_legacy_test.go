@@ -50,7 +50,7 @@ func (r *rig) wantText(sql, want string) {
 
 func (r *rig) find(ref outbox.EffectRef) *outbox.Step {
 	r.t.Helper()
-	s, err := outbox.Awaited{Pool: r.pool}.Find(r.t.Context(), ref)
+	s, err := outbox.Awaited{Pool: r.pool}.FindAmong(r.t.Context(), nil, ref)
 	if err != nil || s == nil {
 		r.t.Fatal(s, err)
 	}
