@@ -344,6 +344,9 @@ func checkReleasedCommand(t *testing.T, path []string, help string) int {
 			}
 		}
 	}
+	if command.Path() == "outbound as4 send" { // the changelog has an upgrade step for the form without --partner
+		required = append(required, "--partner=acme")
+	}
 	if _, err := parser.Parse(slices.Concat(path, required)); err != nil {
 		t.Errorf("%v %v: %v", path, required, err)
 	}
