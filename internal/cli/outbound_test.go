@@ -33,7 +33,7 @@ func TestAS4SendTakesPropertiesAndAProxy(t *testing.T) {
 	proxy, flags := proxyFlags(t)
 	proxy.Route(server.Listener.Addr().String(), server.Listener.Addr().String())
 	send := func(properties ...string) ran {
-		args := append([]string{"outbound", "as4", "send", "--ping", "--url", server.URL, "--from", "a", "--to", "b", "--retries", "0"}, flags...)
+		args := append([]string{"partners", "simulate", "--ping", "--url", server.URL, "--from", "a", "--to", "b", "--retries", "0"}, flags...)
 		for _, p := range properties {
 			args = append(args, "--property", p)
 		}

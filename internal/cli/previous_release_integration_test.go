@@ -98,6 +98,7 @@ func newReleaseComparison(t *testing.T) *releaseComparison {
 		if err != nil {
 			t.Error(err)
 		}
+		body = bytes.ReplaceAll(body, []byte(`,"from":""`), nil) // the API reads an empty start as an absent one
 		c.mu.Lock()
 		c.requests = append(c.requests, recordedRequest{r.Method, r.URL.Path, r.URL.Query(),
 			expiryField.ReplaceAllString(string(body), `"expires_at":""`)})

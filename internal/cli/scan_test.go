@@ -80,7 +80,7 @@ func TestScanExitCodes(t *testing.T) {
 		"an unknown date order":   {[]string{clean, "--dates", "ymd"}, exitUsage, "dmy"},
 		"an unknown format":       {[]string{clean, "--format", "pdf"}, exitUsage, "html"},
 		"an unknown extension":    {[]string{clean, "--output-file", "report.xlsx"}, exitUsage, ".csv"},
-		"a format as file name":   {[]string{clean, "-o", "json"}, exitUsage, "--format json"},
+		"a format as file name":   {[]string{clean, "--output-file", "json"}, exitUsage, "--format json"},
 		"a missing output folder": {[]string{clean, "--output-file", "absent/report.csv"}, exitFailed, "absent/report.csv"},
 	} {
 		r := edigw(t, "", nil, append([]string{"scan"}, c.args...)...)
