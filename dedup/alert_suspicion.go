@@ -3,6 +3,7 @@ package dedup
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -72,6 +73,20 @@ func QueueAlertChanges(b *pgx.Batch, partner string, alert uuid.UUID, changes []
 				select jsonb_array_elements_text(detail->'changes') union select unnest($3::text[])) as merged (c)),
 			'changes_merged', coalesce((detail->>'changes_merged')::int, 0) + 1)
 		where partner_id = $1 and alert_id = $2 and detail ? 'changes'`, partner, alert, changes)
+}
+
+// QueueEndOfFindings removes some facets, and the findings about them, from the changes of a document alert whose remaining
+// messages have none of those facets. It does nothing if the alert has a further payload.
+func QueueEndOfFindings(b *pgx.Batch, a *Alert, facets []string) {
+	ended := slices.DeleteFunc(a.Review().Changes, func(change string) bool {
+		return !slices.Contains(facets, change) && !strings.HasPrefix(change, Found)
+	})
+	if len(ended) == 0 || a.Kind != KindDocument || a.DigestsSeen() != 1 {
+		return
+	}
+	b.Queue(`
+		update drift_alert set detail = jsonb_set(detail, '{changes}', (detail->'changes') - $3::text[])
+		where partner_id = $1 and alert_id = $2 and cardinality(digests) = 1`, a.Partner, a.ID, ended)
 }
 
 // QueueAlertFingerprint stores the fingerprint of an added payload, with which the alert's later payloads are compared.

@@ -195,6 +195,10 @@ func (g *Gateway) storeComparisons(ctx context.Context, a *dedup.Alert, stored d
 	}
 	var b pgx.Batch
 	dedup.QueueDescription(&b, a, headline, encoded)
+	mayChangePayment := func(m *heldComparison) bool { return !m.difference.KeepsPaymentDetails() }
+	if len(held) > 0 && !slices.ContainsFunc(held, mayChangePayment) {
+		dedup.QueueEndOfFindings(&b, a, []string{string(compare.Account), string(compare.Payee)})
+	}
 	dedup.QueueAlertChanges(&b, a.Partner, a.ID, slices.Compact(slices.Sorted(slices.Values(changes))))
 	return wrap("update the description of a drift", g.Pool.SendBatch(ctx, &b).Close())
 }

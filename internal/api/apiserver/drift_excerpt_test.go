@@ -33,6 +33,34 @@ func TestALargeBatchIsReviewedLikeASmallOne(t *testing.T) {
 	}
 }
 
+func TestThePaymentWarningEndsWithTheInvoiceThatCausedIt(t *testing.T) {
+	t.Parallel()
+	r := webtest.New(t)
+	r.Handler = New(r.Services).Router(nil)
+	r.MustApply(strings.Replace(webtest.Configuration, "name: ACME", "name: ACME\nfour_eyes: \"off\"", 1))
+	class := floodClasses[0]
+	account, due := class.changes["Bank account"], class.changes["Due date"]
+	r.Receive("acme", "", class.file(1, 1000, 5, func(int) []string { return nil }))
+	r.Receive("acme", "", class.file(2, 1000, 5, func(i int) []string {
+		if i == 1 || i == 2 {
+			return []string{due.from, due.to, account.from, account.to}
+		}
+		return []string{due.from, due.to}
+	}))
+	path := "/drift/" + r.One(`select alert_id::text from drift_alert`)
+	for index, wantRisk := range []string{"critical", "critical", "medium"} {
+		response := r.Ask(r.Tokens[accounts.Operator], http.MethodPost, path+"/decide", fmt.Sprintf(
+			`{"decision": "keep_original", "reason": "sent_by_mistake", "message_indexes": [%d]}`, index), "Content-Type", "application/json")
+		var q api.Queue
+		if r.Get(accounts.Operator, "/queue?kind=drift", &q); response.Status != http.StatusOK || len(q.Items) != 1 {
+			t.Fatalf("message %d: %s, and %d items", index, response.Body, len(q.Items))
+		}
+		if item := q.Items[0]; item.Risk != wantRisk || (item.PaymentWarning != "") != (wantRisk == "critical") {
+			t.Errorf("after message %d: risk %s and warning %q, want %s", index, item.Risk, item.PaymentWarning, wantRisk)
+		}
+	}
+}
+
 // reviewByMessage holds n invoices, decides and corrects the first few, and returns all that an operator has seen.
 func reviewByMessage(t *testing.T, n int) (seen []string) {
 	r := webtest.New(t)

@@ -51,6 +51,13 @@ func (d Difference) Known() bool { return d.Digest != "" }
 // Compared reports whether d is the difference of one document that was compared by segment.
 func (d Difference) Compared() bool { return d.changes != nil }
 
+// KeepsPaymentDetails reports whether d lists every change of one document, and none concerns its account or payee.
+func (d Difference) KeepsPaymentDetails() bool {
+	return d.Compared() && d.Known() && !slices.ContainsFunc(d.changes, func(c change) bool {
+		return slices.Contains([]compare.Facet{compare.Account, compare.Payee, WholeDocument, Unlisted}, c.field.Facet)
+	})
+}
+
 // Unshared returns d for an alert that needs a review of its own.
 func (d Difference) Unshared() Difference {
 	return Difference{Class: d.Class, Documents: d.Documents, Credits: d.Credits, Shares: d.Shares}
