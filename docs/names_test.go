@@ -87,8 +87,7 @@ func (tree commandTree) has(words []string) bool {
 	return true
 }
 
-// TestMentionedCommandsExist covers the commands and make targets that TestCommands does not run. It also rejects
-// former command names, which still work but are not in the tree.
+// TestMentionedCommandsExist covers the commands and make targets that TestCommands does not run.
 func TestMentionedCommandsExist(t *testing.T) {
 	t.Parallel()
 	makefile, commands := readFile(t, "Makefile"), readCommandTree(t)
@@ -101,7 +100,7 @@ func TestMentionedCommandsExist(t *testing.T) {
 		}
 		for _, m := range commandMention.FindAllStringSubmatch(code, -1) {
 			if !commands.has(strings.Fields(m[1])) {
-				t.Errorf("%s: unknown or former command edigw%s", p.path, m[1])
+				t.Errorf("%s: unknown command edigw%s", p.path, m[1])
 			}
 		}
 		for _, m := range makeTarget.FindAllStringSubmatch(code, -1) {

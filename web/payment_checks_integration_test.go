@@ -65,7 +65,7 @@ func TestNoPageHasPaymentTermsAfterSwitchingOff(t *testing.T) {
 		}
 		explains := strings.Contains(a.Body, `id="payment-checks-off"`)
 		section, _, _ := strings.Cut(strings.TrimPrefix(request, "page /"), "/")
-		if payables := slices.Contains([]string{"invoices", "payments", "suppliers", "mappings", "standing-releases", "erp"}, section); explains != payables {
+		if payables := slices.Contains([]string{"invoices", "suppliers", "mappings", "standing-releases", "erp"}, section); explains != payables {
 			t.Errorf("%s explains how to switch on: %t, want %t", request, explains, payables)
 		}
 		showsPastEvents := strings.HasSuffix(request, "?tab=events")
