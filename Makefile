@@ -7,7 +7,7 @@ SHELL := /bin/bash
 
 VERSION     ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 STATICCHECK := v0.8.2
-GOVULNCHECK := v1.10.0
+GOVULNCHECK := v1.11.0
 PACKAGES    ?=
 TESTFLAGS   ?=
 FUZZTIME    ?= 20s

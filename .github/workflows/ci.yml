@@ -22,7 +22,7 @@ jobs:
           fetch-depth: 0 # the tests read the earlier releases
       - uses: actions/setup-go@v5
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # for Chromium's sandbox
       - run: .ci/run
@@ -44,7 +44,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v5
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # for Chromium's sandbox
@@ -58,6 +58,6 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - run: make vulncheck
