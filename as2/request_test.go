@@ -139,10 +139,10 @@ func TestWanted(t *testing.T) {
 			"http://127.0.0.1:1/mdn":                       "has a host that is not listed in the partner's mdn_hosts setting",
 			"https://as2.talquist.example.evil.example/":   "has a host that is not listed in the partner's mdn_hosts setting",
 			"https://user:secret@as2.talquist.example/mdn": "must not contain credentials",
-			"file:///mdn":                       "must use http or https",
-			"mailto:edi@talquist.example":       "must use http or https",
-			"https://[::1":                      "is invalid",
-			"https://as2.talquist.example/\xff": "is invalid",
+			"file:///mdn":                                  "must use http or https",
+			"mailto:edi@talquist.example":                  "must use http or https",
+			"https://[::1":                                 "is invalid",
+			"https://as2.talquist.example/\xff":            "is invalid",
 		} {
 			if _, got := (Wanted{Async: address}).asyncURL(hosts); got != why {
 				t.Errorf("%s: got %q, want %q", address, got, why)

@@ -108,9 +108,9 @@ func TestFraming(t *testing.T) {
 		contentType string
 		body        []byte
 	}{
-		"a payload part before the SOAP part": {framed, slices.Concat([]byte("--b\r\n"+part("p1", interchange("A1", "R-A1", "1.00"))+"\r\n"), frame(envelopeOf(t, "a1", "p1")))},
-		"base64":                              {framed, frame(envelopeOf(t, "a2", "p1"), "Content-Transfer-Encoding: base64\r\n"+part("p1", base64.StdEncoding.EncodeToString([]byte(interchange("A2", "R-A2", "1.00")))))},
-		"quoted-printable in one line":        {framed, frame(envelopeOf(t, "a6", "p1"), "Content-Transfer-Encoding: quoted-printable\r\n"+part("p1", strings.NewReplacer("+", "=2B", "'", "'"+strings.Repeat("=0D=0A", 100)).Replace(interchange("A6", "R-A6", "1.00"))))},
+		"a payload part before the SOAP part":                            {framed, slices.Concat([]byte("--b\r\n"+part("p1", interchange("A1", "R-A1", "1.00"))+"\r\n"), frame(envelopeOf(t, "a1", "p1")))},
+		"base64":                                                         {framed, frame(envelopeOf(t, "a2", "p1"), "Content-Transfer-Encoding: base64\r\n"+part("p1", base64.StdEncoding.EncodeToString([]byte(interchange("A2", "R-A2", "1.00")))))},
+		"quoted-printable in one line":                                   {framed, frame(envelopeOf(t, "a6", "p1"), "Content-Transfer-Encoding: quoted-printable\r\n"+part("p1", strings.NewReplacer("+", "=2B", "'", "'"+strings.Repeat("=0D=0A", 100)).Replace(interchange("A6", "R-A6", "1.00"))))},
 		"an id with characters that are encoded in the href":             {framed, frame(envelopeOf(t, "a3", "p%1+é@x"), part("p%1+é@x", interchange("A3", "R-A3", "1.00")))},
 		"a preamble, an epilogue, and a byte order mark before the XML":  {framed, slices.Concat([]byte("hello\r\n"), frame("\xef\xbb\xbf"+envelopeOf(t, "a4", "p1"), part("p1", interchange("A4", "R-A4", "1.00"))), []byte("bye"))},
 		"a part of a type that is nobody's business, and folded headers": {framed, frame(envelopeOf(t, "a5", "p1"), "content-type:\r\n\tapplication/x-unknown;\r\n name=x\r\nX-Other: y\r\n"+part("p1", interchange("A5", "R-A5", "1.00")))},

@@ -10,7 +10,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/edigw/edigw/internal/platform/jsontext"
+	"github.com/edigw/edigw/internal/platform/jsonkeys"
 )
 
 // ErrMoved indicates that a change is based on an outdated configuration.
@@ -119,7 +119,7 @@ func readMerged(kind string, whole, changes map[string]any) (Spec, error) {
 // objectOf parses a JSON object. Numbers keep their original text, because a float64 could round an unquoted numeric
 // identifier. Duplicate keys are rejected, as they are in YAML.
 func objectOf(text []byte) (map[string]any, error) {
-	if at, twice := jsontext.Twice(text); twice {
+	if at, twice := jsonkeys.Twice(text); twice {
 		return nil, Faults{{Key: at, Text: "duplicate key"}}
 	}
 	object := map[string]any(nil)

@@ -24,6 +24,11 @@ jobs:
         with:
           go-version: 1.27.x
           check-latest: true
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: 25}
+      - uses: actions/setup-node@v4
+        with: {node-version: 26}
+      - uses: actions/setup-python@v5
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # for Chromium's sandbox
       - run: .ci/run
 
@@ -47,6 +52,11 @@ jobs:
           go-version: 1.27.x
           check-latest: true
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: 25}
+      - uses: actions/setup-node@v4
+        with: {node-version: 26}
+      - uses: actions/setup-python@v5
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # for Chromium's sandbox
       - run: make release-check
 

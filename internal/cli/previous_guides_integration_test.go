@@ -18,8 +18,8 @@ import (
 var (
 	// commandInGuide finds the arguments of edigw in a line of a code block, in a code span or in a pipeline.
 	commandInGuide = regexp.MustCompile("(?m)(?:^ *(?:\\$ |sudo )?|`|\\$\\(|\\| )(?:bin/|\\./)?edigw ([^`|;()#\n]+)")
-	commandName  = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
-	flagName     = regexp.MustCompile(`^--?[a-z][a-z0-9-]*`)
+	commandName    = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
+	flagName       = regexp.MustCompile(`^--?[a-z][a-z0-9-]*`)
 )
 
 // TestCommandsOfThePreviousReleaseDoTheSame compares the behaviour of these commands, and

@@ -17,7 +17,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/apischema"
-	"github.com/edigw/edigw/internal/platform/jsontext"
+	"github.com/edigw/edigw/internal/platform/jsonkeys"
 )
 
 // MaxBody is the default size limit of a request body, in bytes. A configuration may have partners.MaxText, so that
@@ -104,7 +104,7 @@ func (c *call) fits(text []byte) (value any, err error) {
 	if !utf8.Valid(text) {
 		return nil, badBody("the JSON is not valid UTF-8")
 	}
-	if at, twice := jsontext.Twice(text); twice {
+	if at, twice := jsonkeys.Twice(text); twice {
 		p := badBody("duplicate key %s in the JSON; remove one", at)
 		p.Faults = []api.Fault{{Key: at, Detail: "duplicate key"}}
 		return nil, p

@@ -1,10 +1,10 @@
-package jsontext_test
+package jsonkeys_test
 
 import (
 	"encoding/json"
 	"testing"
 
-	"github.com/edigw/edigw/internal/platform/jsontext"
+	"github.com/edigw/edigw/internal/platform/jsonkeys"
 )
 
 func TestTwice(t *testing.T) {
@@ -22,7 +22,7 @@ func TestTwice(t *testing.T) {
 		``:                                      "none",
 	} {
 		t.Run(text, func(t *testing.T) {
-			got, ok := jsontext.Twice([]byte(text))
+			got, ok := jsonkeys.Twice([]byte(text))
 			if !ok {
 				got = "none"
 			}
@@ -36,10 +36,10 @@ func TestTwice(t *testing.T) {
 func FuzzTwice(f *testing.F) {
 	f.Add([]byte(`{"a": {"b": [1, {"c": 1, "c": 2}]}, "d": -0.5e-7}`))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		if _, ok := jsontext.Twice(text); ok {
+		if _, ok := jsonkeys.Twice(text); ok {
 			return
 		}
-		// Written anew it has no key twice, whatever it had.
+		// Encoded again, it has no duplicate key.
 		var v any
 		if json.Unmarshal(text, &v) != nil {
 			return
@@ -48,8 +48,8 @@ func FuzzTwice(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if at, ok := jsontext.Twice(again); ok {
-			t.Fatalf("%q stands twice in %s", at, again)
+		if at, ok := jsonkeys.Twice(again); ok {
+			t.Fatalf("%q occurs twice in %s", at, again)
 		}
 	})
 }
