@@ -9,6 +9,33 @@ import (
 	"strings"
 )
 
+// rawAttributeSET is a relative distinguished name with its values as encoded. The suffix tells package asn1 that it is a SET.
+type rawAttributeSET []struct {
+	Type  asn1.ObjectIdentifier
+	Value asn1.RawValue
+}
+
+// issuerName returns the issuer of c in the string form of RFC 4514, in the certificate's order. The value of a type that has
+// only an OID is written as # and hex (§2.4), whereas package pkix would write it as text.
+func issuerName(c *x509.Certificate) (string, error) {
+	var issuer pkix.RDNSequence
+	var encoded []rawAttributeSET
+	if _, err := asn1.Unmarshal(c.RawIssuer, &issuer); err != nil {
+		return "", err
+	}
+	if _, err := asn1.Unmarshal(c.RawIssuer, &encoded); err != nil {
+		return "", err
+	}
+	for i, rdn := range issuer {
+		for j, attribute := range rdn {
+			if strings.HasPrefix(pkix.RDNSequence{{attribute}}.String(), attribute.Type.String()+"=") {
+				rdn[j].Value = encoded[i][j].Value
+			}
+		}
+	}
+	return issuer.String(), nil
+}
+
 // issuedBy reports whether a distinguished name in string form matches the issuer of c. Implementations format names in
 // many ways: in either order, with attribute types as names or OIDs, and with non-string values as # and hex
 // (RFC 4514 §2). The check is therefore only that every string value occurs in the issuer's name. This is safe because

@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/x509"
-	"crypto/x509/pkix"
 	"encoding/asn1"
 	"encoding/base64"
 	"errors"
@@ -188,14 +187,14 @@ func (f TokenForm) reference(c *x509.Certificate, id string) (*etree.Element, er
 		identifier.CreateAttr("ValueType", typeSKI)
 		identifier.SetText(base64.StdEncoding.EncodeToString(subjectKeyID(c)))
 	case IssuerSerial:
-		var issuer pkix.RDNSequence // preserves the attribute order, unlike pkix.Name
-		if _, err := asn1.Unmarshal(c.RawIssuer, &issuer); err != nil {
+		issuer, err := issuerName(c)
+		if err != nil {
 			return nil, err
 		}
 		data := e.CreateElement("ds:X509Data")
 		data.CreateAttr("xmlns:ds", DSIG)
 		serial := data.CreateElement("ds:X509IssuerSerial")
-		serial.CreateElement("ds:X509IssuerName").SetText(issuer.String())
+		serial.CreateElement("ds:X509IssuerName").SetText(issuer)
 		serial.CreateElement("ds:X509SerialNumber").SetText(c.SerialNumber.String())
 	default:
 		return nil, fmt.Errorf("invalid token form %d", f)
