@@ -64,7 +64,7 @@ func TestReleaseAndCompletionAgree(t *testing.T) {
 	const secondRate = `$0<ApplicableTradeTax><CalculatedAmount>10</CalculatedAmount><TypeCode>VAT</TypeCode><BasisAmount>100</BasisAmount>
 		<CategoryCode>S</CategoryCode><RateApplicablePercent>10</RateApplicablePercent></ApplicableTradeTax>`
 	minimum := []string{"basicwl", "minimum", "<ApplicableTradeTax>.*</SpecifiedTradePaymentTerms>", "", "<LineTotalAmount>.*</LineTotalAmount>", ""}
-	const industry = "../../../../documents/testdata/industry/"
+	const industry = "../../../store/documents/testdata/industry/"
 	const differ, unverified = payment.TotalsDiffer, payment.TotalsUnverified
 	for name, c := range map[string]struct {
 		in   Input
