@@ -122,10 +122,11 @@ func TestSearchFindsEncodedMarkers(t *testing.T) {
 	text := []byte("<ID>" + m.text("acme", "number") + "</ID>" + strings.Repeat("<Line/>", 40))
 	mail := mailtest.Mail("billing@acme.example", "Invoice", mailtest.File("invoice.pdf", pdftest.Hybrid(string(text))))
 	for name, data := range map[string][]byte{
-		"lower case":            bytes.ToLower(text),
-		"grouped":               bytes.Replace(text, []byte("ZQXW"), []byte("ZQXW "), 1),
-		"base64 in JSON":        []byte(`{"content":"` + base64.StdEncoding.EncodeToString(text) + `"}`),
-		"gzip":                  mailtest.Gzip(text),
+		"lower case":     bytes.ToLower(text),
+		"grouped":        bytes.Replace(text, []byte("ZQXW"), []byte("ZQXW "), 1),
+		"base64 in JSON": []byte(`{"content":"` + base64.StdEncoding.EncodeToString(text) + `"}`),
+		"gzip":           mailtest.Gzip(text),
+		//lint:ignore SA1019 the gateway stores S2
 		"S2 in bytea":           []byte(`\x` + hex.EncodeToString(s2.Encode(nil, []byte(base64.StdEncoding.EncodeToString(text))))),
 		"PDF in email in a ZIP": mailtest.ZIP(mailtest.Member{Name: "original", Content: mail}),
 	} {

@@ -30,6 +30,7 @@ func encodeContent(invoice adapter.Invoice) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	//lint:ignore SA1019 the stored format is S2, which the previous release must be able to read
 	return bytes.Clone(s2.Encode(nil, slices.Concat(header, []byte("\n"), file))), nil // without the spare capacity
 }
 
