@@ -3276,6 +3276,8 @@ CREATE INDEX outbox_held_order ON public.outbox_held USING btree (partner_id, xi
 
 CREATE INDEX partner_go_live ON public.partner USING btree (partner_id) WHERE (go_live_request IS NOT NULL);
 
+CREATE INDEX partner_legal_hold ON public.partner USING btree (partner_id) WHERE ((spec #> '{retention,legal_hold}'::text[]) = 'true'::jsonb);
+
 CREATE UNIQUE INDEX partner_token_label ON public.partner_token USING btree (partner_id, label) WHERE (revoked_at IS NULL);
 
 CREATE INDEX payment_attention ON public.payment USING btree (document_id) WHERE attention;
