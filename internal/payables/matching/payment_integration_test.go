@@ -75,7 +75,7 @@ func TestOrderOutOfSightDoesNotPass(t *testing.T) {
 	t.Run("moved to another organisation with its partner", func(t *testing.T) {
 		r := newPortalRig(t)
 		r.step(order)
-		r.MustApply(strings.ReplaceAll(r.supplier.Configuration(), "buyer-0", "elsewhere"))
+		r.MustApply(strings.NewReplacer("buyer-0", "elsewhere", "BUYER0", "ELSEWHERE").Replace(r.supplier.Configuration()))
 		r.throughPortal(invoice(3, 20))
 		r.throughPortal(invoice(4, 99), "9520001000034", "9520001000010") // another supplier
 		r.throughPortal(invoice(5, 7), "PO-1", "X-77")
