@@ -46,14 +46,14 @@ func TestRestoreKeepsRetentionAndIgnoresAnUndoneRestriction(t *testing.T) {
 	s := newSite(t, 2)
 	s.patch(`{"retention": {"documents": {"invoice": "800d"}}}`)
 	backup := s.backup()
-	s.patch(`{"price_tolerance": "1%", "legal_hold_reason": "audit", "retention": {"legal_hold": true, "payloads": "200d", "documents": {"invoice": "off"}}}`)
+	s.patch(`{"price_tolerance": "1%", "legal_hold_reason": "lawsuit", "retention": {"legal_hold": true, "payloads": "200d", "documents": {"invoice": "off"}}}`)
 	s.patch(`{"price_tolerance": "3%"}`)
 	s.post("/retention/pause", `{"reason": "audit"}`)
 	s.restore(backup)
 	got := s.one(`
-		select concat_ws(' ', spec #>> '{retention,legal_hold}', spec #>> '{retention,payloads}',
+		select concat_ws(' ', spec #>> '{retention,legal_hold}', spec ->> 'legal_hold_reason', spec #>> '{retention,payloads}',
 			spec #>> '{retention,documents,invoice}', paused_for) from partner, purge`)
-	if want := "true 200d off audit"; got != want {
+	if want := "true lawsuit 200d off audit"; got != want {
 		t.Errorf("when delivery resumes: %q, want %q", got, want)
 	}
 	s.send(invoiceA)
@@ -168,7 +168,7 @@ func TestRestoreKeepsARejectionFromTheConsoleUntilThePurge(t *testing.T) {
 	s.check(err)
 	r, err := http.NewRequestWithContext(t.Context(), "POST",
 		s.servers[0].Access.URL+"/documents/"+s.one(`select document_id from payment`)+"/payment",
-		strings.NewReader(url.Values{"action": {"reject"}, "note": {"not ordered"}}.Encode()))
+		strings.NewReader(url.Values{"decision": {"reject"}, "reason": {"other"}, "note": {"not ordered"}}.Encode()))
 	s.check(err)
 	r.Close = true
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")

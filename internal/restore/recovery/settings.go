@@ -29,6 +29,7 @@ const (
 	threeWay           = "three_way_match"
 	kindPartner        = "Partner"
 	causeCreated       = "created"
+	holdReason         = "legal_hold_reason"
 	// reloadDelay allows for gateways that have not yet loaded a change.
 	reloadDelay = 2 * time.Second
 )
@@ -125,10 +126,14 @@ func changesOf(e accounts.Entry) partners.Changes {
 	return detail.Changes
 }
 
-// restrictionsOf returns the changes of an audit entry that add or lift a restriction.
+// restrictionsOf returns the changes of an audit entry that add or lift a restriction, and the reason for a new legal hold.
 func restrictionsOf(e accounts.Entry) (list partners.Changes) {
 	for _, c := range changesOf(e) {
+		placesHold, _, _ := c.LegalHold()
 		c.Fields = slices.DeleteFunc(c.Fields, func(f partners.FieldChange) bool {
+			if f.Key == holdReason {
+				return !placesHold
+			}
 			return !restricts(f) && !restricts(partners.FieldChange{Key: f.Key, Before: f.After, After: f.Before})
 		})
 		if c.Cause != causeCreated && len(c.Fields) > 0 {
@@ -191,11 +196,14 @@ func (k *Keeper) followSettings(ctx context.Context, list []*decision) error {
 	}
 	changed := changeTimes(entries)
 	retention := map[string][]partners.FieldChange{}
+	reasons := map[string]string{}
 	var losses []lost.Loss
 	for s, c := range netChanges(list) {
 		repeats := slices.Concat(changed[setting{s.kind, s.id, ""}], changed[s], changed[setting{key: s.key}])
 		repeats = slices.DeleteFunc(repeats, c.at.After)
 		switch {
+		case s.key == holdReason:
+			reasons[s.id] = c.After
 		case !restricts(c.FieldChange):
 		case s.key == "http.tokens":
 			if err := k.revokeDeclared(ctx, s.id, c); err != nil {
@@ -210,9 +218,9 @@ func (k *Keeper) followSettings(ctx context.Context, list []*decision) error {
 	if err := k.Invoices.Block(ctx, losses...); err != nil {
 		return err
 	}
-	err = k.retain(ctx, retention)
+	err = k.retain(ctx, retention, reasons)
 	for errors.Is(err, partners.ErrMoved) {
-		err = k.retain(ctx, retention)
+		err = k.retain(ctx, retention, reasons)
 	}
 	if err != nil {
 		return fmt.Errorf("apply the lost retention settings: %w", err)
@@ -244,8 +252,8 @@ func settingLoss(s setting, c *lostChange, repeats []time.Time) lost.Loss {
 	return r
 }
 
-// retain applies retention settings, given by partner, as one change.
-func (k *Keeper) retain(ctx context.Context, fields map[string][]partners.FieldChange) error {
+// retain applies retention settings, given by partner, as one change. reasons has those of the legal holds, as JSON strings.
+func (k *Keeper) retain(ctx context.Context, fields map[string][]partners.FieldChange, reasons map[string]string) error {
 	revision, err := k.Partners.Number(ctx)
 	if err != nil {
 		return err
@@ -259,10 +267,15 @@ func (k *Keeper) retain(ctx context.Context, fields map[string][]partners.FieldC
 		if err != nil {
 			return err
 		}
+		wasOnHold := spec.Retention.LegalHold
 		for _, f := range list {
 			if err := setRetention(&spec.Retention, f); err != nil {
 				return err
 			}
+		}
+		if spec.Retention.LegalHold && !wasOnHold {
+			_ = json.Unmarshal([]byte(reasons[id]), &spec.LegalHoldReason) // release 0.9 recorded none
+			spec.LegalHoldReason = cmp.Or(spec.LegalHoldReason, "Placed again after a restore")
 		}
 		specs = append(specs, partners.Spec{Partner: spec})
 	}
