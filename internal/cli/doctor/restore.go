@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -54,6 +55,6 @@ func (d *doctor) restore(ctx context.Context, pool *pgxpool.Pool) {
 		case w.Partner == "":
 			remedy = "when that is done, run `edigw queue dismiss " + w.ID + "`"
 		}
-		d.Fail(check, remedy, "%s", w.Summary)
+		d.Fail(check, remedy, "%s", strings.TrimSpace(w.Summary+" "+w.Remedy))
 	}
 }
