@@ -42,7 +42,7 @@ func floodTour(t *testing.T) {
 			send(i, http.StatusUnprocessableEntity, flood.edits...)
 		}
 		var changed []string
-		for i, edits := range [][]string{{"47:120:", "47:100:"}, {"47:200:", "47:280:"}, {"DE89370400440532013000", "GB29NWBK60161331926819"}} {
+		for i, edits := range [][]string{{"47:120:", "47:100:"}, {"PRI+AAA:12.40", "PRI+AAA:1.23"}, {"DE89370400440532013000", "GB29NWBK60161331926819"}} {
 			send(n+1+i, http.StatusUnprocessableEntity, edits...)
 			changed = append(changed, s.driftNewest())
 		}
@@ -114,6 +114,6 @@ func controlsAppearWhenNeeded(b *browser) {
 		b.t.Errorf("keys and reasons: %s", got)
 	}
 	b.click("#downloads summary")
-	visible("#downloads a", 4)
+	visible("#downloads a", 6)
 	b.look("flood-review")
 }

@@ -76,7 +76,7 @@ func gatewayTour(t *testing.T) {
 	b.open(invoiceDrift)
 	b.sees("invoice fraud", "DE02120300000000202051")
 	b.submit("#decide", "decision", "replace", "reason", "corrected")
-	b.sees("Confirm the bank details with the supplier first", "The bank details count as confirmed")
+	b.sees("new bank details are stated in RE-3", "The bank details count as confirmed")
 	b.submit("#decide", "confirmation", "Called the number on file")
 	s.prints("LS-1", "drift", "show", despatchDrift)
 	s.gatewayCommand("drift", "decide", despatchDrift, "--decision", "keep_original", "--reason", "sent_by_mistake")
@@ -98,7 +98,7 @@ func gatewayTour(t *testing.T) {
 	b.follow("main tbody a")
 	b.sees("RE-3")
 	s.prints("RE-3", "documents", "show", strings.TrimPrefix(b.at(), "/documents/"), "-o", "json")
-	b.follow(`main .head a[href^="/messages/"]`)
+	b.follow(`main .head .actions > a[href^="/messages/"]`)
 	for _, page := range []string{"/messages", "/search?q=RE-3", "/reports/prevented", "/queue/decided", "/outbox", "/failures",
 		"/connections", "/connections/destinations/_new?kind=webhook", "/retention", "/users", "/partners/muster-kaffee",
 		"/partners/muster-kaffee/settings", "/partners/muster-kaffee/sheet"} {
