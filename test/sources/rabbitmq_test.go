@@ -150,7 +150,7 @@ func TestRabbitMQSourceAcknowledgesOnlyAfterTheDeadLetterIsConfirmed(t *testing.
 func (g *gateway) pausePartner(paused bool) {
 	g.t.Helper()
 	state := map[bool]string{true: "paused", false: "active"}[paused]
-	g.apply("partners", examplePartners(g.t)+"state: "+state+"\n")
+	g.run(examplePartners(g.t)+"state: "+state+"\n", "partners", "apply", "-f", "-", "--overwrite")
 }
 
 // holdMessages publishes messages that a running source receives but cannot store, because the partner is paused.
