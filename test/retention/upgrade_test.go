@@ -4,6 +4,7 @@ package retention_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"strings"
@@ -37,6 +38,8 @@ func compareWithPreviousRelease(t *testing.T, demo string) {
 		in.awaitJobs()
 	}
 	want := previous.statuses()
+	// Release 0.9 reports a source as not running while the gateway starts. The right result is no row.
+	maps.DeleteFunc(want, func(_, status string) bool { return strings.Contains(status, " failure source ") })
 	if len(want) < 300 {
 		t.Fatalf("the history has only %d statuses", len(want))
 	}
