@@ -29,7 +29,7 @@ func TestGeneratedTypeScriptClient(t *testing.T) {
 		openAPIGenerator(t, dir, "typescript-fetch")
 		modules := testkit.Tool(t, "openapi-generator", "typescript-client/node_modules")
 		run(t, dir, filepath.Join(modules, ".bin/tsc"), "--strict", "--target", "es2022", "--module", "commonjs",
-			"--typeRoots", filepath.Join(modules, "@types"), "--outDir", "compiled", copyProgram(t, "program.ts", dir))
+			"--types", "node", "--typeRoots", filepath.Join(modules, "@types"), "--outDir", "compiled", copyProgram(t, "program.ts", dir))
 		return []string{"node", filepath.Join(dir, "compiled/program.js")}
 	})
 }
