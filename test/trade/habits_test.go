@@ -117,10 +117,17 @@ func TestReferencesThatDoNotCount(t *testing.T) {
 		},
 		"a first replacement corrects the date to an earlier one": func(s *story) {
 			first := s.issue(1, glnOnly)
-			second := s.revise(first, replacement, 380)
+			second := s.revise(first, replacement, first.line.quantity)
 			second.dated = first.dated.Add(-2 * day)
 			sendFalling(s, first, second)
 			s.expect(second, 0)
+		},
+		"with an earlier date and other goods, it may be meant for an earlier version": func(s *story) {
+			first := s.issue(1, glnOnly)
+			second := s.revise(first, replacement, 380)
+			second.dated = first.dated.Add(-2 * day)
+			sendFalling(s, first, second)
+			s.expect(first, 1)
 		},
 		"replace does not end a later change": func(s *story) {
 			first := s.issue(1, glnOnly)

@@ -60,6 +60,7 @@ type rig struct {
 	payloads     map[dedup.Ref]map[[32]byte]*transmission
 	backlogSince time.Time // zero if no job waits
 	rounds       int       // of the workers
+	nights       int
 }
 
 func must[T any](value T, err error) func(*testing.T) T {
@@ -228,6 +229,10 @@ func (r *rig) maintain(withPurge bool) {
 	ctx := r.t.Context()
 	r.Later.Flush(ctx)
 	check(r.t, r.purger.Look(ctx))
+	// The test server has no autovacuum, and the plans for empty tables would make the trade several times slower.
+	if r.nights++; r.nights%5 == 3 {
+		must(r.Pool.Exec(ctx, `vacuum (analyze) document, document_key, document_decision, drift_alert, inbox, variant, outbox`))(r.t)
+	}
 	if !withPurge {
 		return
 	}

@@ -31,7 +31,7 @@ func (p *pair) withCorrection(r Result) Result {
 	correction, original := p.l, p.e
 	switch {
 	case p.mayCorrect():
-	case p.l.CompareIssued(p.e.issued) <= 0 && p.reversed().mayCorrect():
+	case (p.l.CompareIssued(p.e.issued) <= 0 || p.e.citesOnLine(p.l)) && p.reversed().mayCorrect():
 		correction, original = p.e, p.l
 	default:
 		return r
@@ -42,6 +42,7 @@ func (p *pair) withCorrection(r Result) Result {
 	r = p.suspect(Diff(p.e, p.l))
 	r.Suspicion = Unnamed
 	r.ByLikeness = true
+	r.OnLine = correction.citesOnLine(original)
 	r.Reasons = append(r.Reasons, Reason{"possible-original", fmt.Sprintf("The original of correction %s was not found. It may be %s, "+
 		"which the correction mentions or resembles. Ask the partner before you choose replace.",
 		quoted(correction.Number), quoted(original.Number))})
@@ -128,16 +129,21 @@ func mentionsOf(d *model.Document) (found []string) {
 func citationOnLines(d *model.Document) string {
 	roles := msgtype.ClassOf(d.Class).Cites
 	for i := range d.Lines {
-		if d.Lines[i].Detail == nil || len(roles) == 0 {
+		if d.Lines[i].Detail == nil {
 			continue
 		}
 		for _, r := range d.Lines[i].Detail.References {
-			if r.Role == roles[0] && len(r.Number) <= maxNumber {
+			isOwnClass := len(roles) > 0 && r.Role == roles[0] || namesPredecessor(d.Class, r)
+			if isOwnClass && len(r.Number) <= maxNumber {
 				return r.Number
 			}
 		}
 	}
 	return ""
+}
+
+func (f *Facts) citesOnLine(original *Facts) bool {
+	return f.citedOnLine != "" && docnumber.MayBeSame(f.citedOnLine, original.Number)
 }
 
 // Mentions returns the sorted, normalised numbers under which the original of a correction may be stored, besides its Lookups. The

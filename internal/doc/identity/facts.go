@@ -127,10 +127,9 @@ func Summarise(d *model.Document) *Facts {
 	f.accounts, _ = accountsOf(d)
 	var deliveries []string
 	for _, r := range d.Detail.References {
-		const previousMessage = "ACW" // UNTDID 1153
 		switch {
 		case r.Number == "" || len(r.Number) > maxNumber:
-		case slices.Contains(class.Cites, r.Role) || r.Qualifier == previousMessage:
+		case slices.Contains(class.Cites, r.Role) || namesPredecessor(d.Class, r):
 			if f.refersBack() {
 				f.cite(r)
 			}
@@ -145,6 +144,15 @@ func Summarise(d *model.Document) *Facts {
 		f.mentions, f.citedOnLine = mentionsOf(d), citationOnLines(d)
 	}
 	return f
+}
+
+// namesPredecessor reports whether a reference without a role names an earlier version of a document of the class.
+func namesPredecessor(class string, r model.Reference) bool {
+	const (
+		previousMessage = "ACW" // UNTDID 1153
+		originalOrder   = "OP"  // UNTDID 1153 and X12 element 128
+	)
+	return r.Qualifier == previousMessage || r.Qualifier == originalOrder && class == msgtype.Order
 }
 
 // cite records a reference that may name the original.

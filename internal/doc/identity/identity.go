@@ -58,6 +58,7 @@ type Result struct {
 	CitedBy    bool // the earlier document cites the later one
 	Outdated   bool // it does, and would have corrected the later one without review
 	Sibling    bool // both cite one original, and the later would correct the earlier one if it had its number
+	OnLine     bool // with ByLikeness: the correction names the other document on a line
 	ByLikeness bool // no number links them, so the verdict holds only while the correction has no other original
 
 	// These fields are set for despatch advices.
@@ -366,7 +367,11 @@ func (p *pair) totals() outcome {
 // references compares the order, the deliveries and the billing period. One difference outweighs any agreement.
 func (p *pair) references() outcome {
 	e, l := p.e, p.l
-	all := [...]outcome{compareOrders(e.order, l.order), compareText(e.deliveries, l.deliveries), compareText(e.period, l.period)}
+	order := compareOrders(e.order, l.order)
+	if renumberedOrder := l.Class == msgtype.Order && p.link >= cites; renumberedOrder { // its order is its own number
+		order = unknown
+	}
+	all := [...]outcome{order, compareText(e.deliveries, l.deliveries), compareText(e.period, l.period)}
 	return slices.Max(all[:])
 }
 

@@ -19,6 +19,9 @@ func (f *Facts) IssuedBy(name, id string) (same, known bool) {
 	return SameSupplier(f, &other)
 }
 
+// NamesSupplier reports whether the document identifies the party that numbers it.
+func (f *Facts) NamesSupplier() bool { return !f.supplier.empty() }
+
 // Accounts returns the bank accounts that the document asks to be paid into, as letters and digits.
 func (f *Facts) Accounts() []string { return f.accounts }
 

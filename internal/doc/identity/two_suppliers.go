@@ -78,7 +78,7 @@ var supplierReasons = []SupplierReason{
 	{
 		Name: "may-be-resent", applies: (*pair).mayBeResent,
 		When: "They cite the same delivery, or neither the items nor the amounts tell them apart. Different dates do, if both " +
-			"suppliers have been active at the same time.",
+			"suppliers have been active at the same time, through two partners or through one that sends for at least three suppliers.",
 	},
 	{
 		Name: "both-known", Two: true, applies: (*pair).bothEstablished,
@@ -206,8 +206,9 @@ func (p *pair) mayBeResent() bool {
 	case p.orders() == agree && !p.orderServesBoth(), p.sameDelivery():
 		return true
 	}
-	// Many suppliers bill the same fee or product. A copy through a second partner is not redated.
-	established := p.history.Concurrent || p.scope == OtherPartner && p.history.BothKnown
+	// Many suppliers bill the same fee or product. A copy through a second partner is not redated. A partner with only two
+	// suppliers may be one supplier that uses two identities at the same time.
+	established := p.history.Concurrent && p.amongManySuppliers() || p.scope == OtherPartner && p.history.BothKnown
 	return p.amounts() != differ && (p.days == 0 || !established)
 }
 

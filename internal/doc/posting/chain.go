@@ -1,10 +1,12 @@
 package posting
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
 )
 
@@ -50,7 +52,8 @@ func (s *situation) mayBeUnnamedVersion(c Candidate) bool {
 		return o.Held.Shown == c.ID || o.shows(c)
 	}
 	correctedInvoice := c.Facts.IsCorrection() && !c.Facts.Corrects() // it never ends its original
-	return s.Facts.IsCorrection() && s.staysLive(c) || (c.Orphan || correctedInvoice) && c.inForce()
+	// An orphan still lacks its original after a further correction has ended it.
+	return s.Facts.IsCorrection() && s.staysLive(c) || c.Orphan || correctedInvoice && c.inForce() || c.Result.OnLine
 }
 
 // successor returns a correction that arrived before the message, and cites it as its original.
@@ -80,7 +83,7 @@ func (s *situation) outdatedOnArrival() bool {
 // storeBeforeSuccessor adds the message to the lineage of its successor, which also ends the original of the message.
 func (s *situation) storeBeforeSuccessor(d *Decision) {
 	next := s.successor()
-	if s.lineage != next.Lineage && s.kind == matchLineage {
+	if s.lineage != next.Lineage && (s.kind == matchLineage || s.replacesShown) {
 		if target, live := s.target(); live {
 			d.Ends = []uuid.UUID{target}
 		}
@@ -97,10 +100,22 @@ func (s *situation) storeBeforeSuccessor(d *Decision) {
 // leavesSuccessorBeside reports whether applying the message would leave two versions in force.
 func (s *situation) leavesSuccessorBeside() bool {
 	next := s.successor()
-	return s.kind == matchLineage && next != nil && next.Lineage != s.lineage
+	return s.kind == matchLineage && !s.cancels() && next != nil && next.Lineage != s.lineage
+}
+
+// replacesBeforeSuccessor reports whether an operator applies a replacement that a later correction has already ended. That
+// correction must be from its supplier, or name no supplier.
+func (s *situation) replacesBeforeSuccessor() bool {
+	next := s.successor()
+	if next == nil || !s.replacesShown || !s.revises() || s.cancels() || s.foreign() || !s.hasTarget() {
+		return false
+	}
+	isOwn := next.Scope == identity.OwnPartner && (next.oneSupplier() || !next.Facts.NamesSupplier())
+	return isOwn && next.Lineage != s.lineage
 }
 
 func (s *situation) holdBesideSuccessor(d *Decision) {
-	s.hold(d, identity.Correction, identity.Reason{Code: "cited-by-correction", Text: "A correction that arrived earlier cites " +
-		"this one as its original, so this one is not the last version. Ask the partner."})
+	s.hold(d, identity.Correction, identity.Reason{Code: "cited-by-correction", Text: fmt.Sprintf("Correction %s, which arrived "+
+		"earlier, cites this one as its original, so this one is not the last version. If the partner confirms that, choose replace "+
+		"to end the live document; keep_original leaves it live.", compare.Clean(s.successor().Facts.Number))})
 }

@@ -43,7 +43,7 @@ type Evidence struct {
 	PartlyCompared bool // a despatch advice with the same goods may be missing from Candidates
 
 	// OriginalMayBeMissed is set for a correction if a live document that could be its original may be missing from Candidates,
-	// because its issuer has too many, or one is arriving in another transaction.
+	// because its issuer is unknown or has too many, or one is arriving in another transaction.
 	OriginalMayBeMissed bool
 
 	Twin           *Ref // a live document that differs only in its number
@@ -58,7 +58,7 @@ type HeldCopy struct {
 	OriginalPurged bool   // the document for which it was held is no longer stored
 
 	Drift  uuid.UUID // the alert of the drifted interchange
-	Closed bool      // that alert was closed without posting it
+	Closed bool      // its alert was closed without posting it
 }
 
 // ExactRepeat reports whether the message is decided by its content digest alone. The caller can then skip the
@@ -95,7 +95,7 @@ func (m *Message) AbsorbedBy(l *lineage.Lineage) bool {
 	if _, live := l.Standing(); m.cancels() {
 		return known && !live
 	}
-	return known && (m.isCopy() || m.sentBefore(l.Ends[l.Documents[i]].Stamp))
+	return known && (m.isCopy() || m.certainlySentBefore(l.Ends[l.Documents[i]].Stamp))
 }
 
 func (m *Message) cancels() bool { return m.Facts.Revision == model.RevisionCancel }

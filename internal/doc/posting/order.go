@@ -99,6 +99,13 @@ func (m *Message) sentBefore(stamp string) bool {
 	return !o.saysNewer() && (o.position < 0 || o.counter < 0 || o.clock < 0 && !o.closeInTime)
 }
 
+// certainlySentBefore is like sentBefore, but never relies on the clock alone, which may be wrong by any amount.
+func (m *Message) certainlySentBefore(stamp string) bool {
+	order, neighbours := compareReferences(parseStamp(m.Stamp).reference, parseStamp(stamp).reference)
+	lowerReference := order < 0 && (neighbours || m.Counting != Unordered)
+	return m.sentBefore(stamp) && (lowerReference || m.envelopeOrder(stamp).position < 0)
+}
+
 // orderWith compares the message with a posted document. The envelopes of two formats or senders cannot be compared.
 func (s *situation) orderWith(c *Candidate) (o order) {
 	if c.Facts.Format == s.Facts.Format && c.Partner == s.Partner {
@@ -116,7 +123,7 @@ func (s *situation) orderWith(c *Candidate) (o order) {
 	}
 	o.issued = s.Facts.CompareIssued(issued)
 	if s.revises() && c.isFirstOriginal() {
-		o.followOriginal(s.cancels())
+		o.followOriginal(s.cancels(), c.Result.OtherGoods)
 	}
 	if !s.Arrived.IsZero() && !c.Arrived.IsZero() {
 		o.arrival = s.Arrived.Compare(c.Arrived)
@@ -129,9 +136,9 @@ func (c *Candidate) isFirstOriginal() bool {
 }
 
 // followOriginal notes that the message is the first correction of an original. A later envelope then outweighs a lower
-// reference, and a replacement may correct the date itself. A cancellation with an earlier date may be that of an earlier
-// document, which the original has reissued.
-func (o *order) followOriginal(cancels bool) {
+// reference, and a replacement may correct the date itself. A correction with an earlier date that also cancels or changes the
+// goods may instead be meant for an earlier version, which the original has overtaken.
+func (o *order) followOriginal(cancels, changesGoods bool) {
 	o.function = 1
 	if o.clock <= 0 {
 		return
@@ -140,7 +147,7 @@ func (o *order) followOriginal(cancels bool) {
 	if !cancels || !o.closeInTime {
 		o.counter = max(o.counter, 0)
 	}
-	if !cancels {
+	if !cancels && !changesGoods {
 		o.issued = max(o.issued, 0)
 	}
 }

@@ -122,7 +122,7 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "correction-with-successor", Action: Hold,
-		When:    "It is any other correction that an earlier correction cites as its original.",
+		When:    "It is any other replacement that an earlier correction cites as its original.",
 		applies: (*situation).leavesSuccessorBeside,
 		detail:  (*situation).holdBesideSuccessor,
 	},
@@ -203,7 +203,8 @@ var arrivalRules = []Rule{
 	{
 		Name: "advice-after-cancellation", Action: Reissue,
 		When: "It is a newer despatch advice with the number of one that was posted and then cancelled. It has other " +
-			"content, and resembles no live despatch advice.",
+			"content, and resembles no live despatch advice. The partner has sent no further cancellation, and no operator has " +
+			"refused it before.",
 		applies: (*situation).correctsCancelledAdvice,
 	},
 	{
@@ -307,7 +308,7 @@ var arrivalRules = []Rule{
 	{
 		Name: "correction-not-comparable", Action: Hold,
 		When: "It is a correction whose original was not found, and its supplier has [too many](identity.md#limits) documents that " +
-			"could be the original, or one of them is arriving at the same moment.",
+			"could be the original, or one of them is arriving at the same moment. Or it cites its original, and names no supplier.",
 		applies: func(s *situation) bool { return s.OriginalMayBeMissed && s.unmatched() },
 		detail: func(s *situation, d *Decision) {
 			s.hold(d, identity.Unnamed, identity.Reason{Code: "lookup-limit", Text: "Its original was not found, and it could not " +
@@ -406,7 +407,16 @@ func (s *situation) correctsCancelledAdvice() bool {
 	// If only its corrections have arrived, the message may be the first original, in a late envelope.
 	isOriginal := func(c Candidate) bool { return c.Lineage == s.lineage && !c.Facts.Corrects() }
 	cancelledOriginal := s.cancelledByPartner() && slices.ContainsFunc(s.related, isOriginal)
-	return cancelledOriginal && s.orderInLineage().newer() && !slices.ContainsFunc(s.related, inDoubt)
+	refusedBefore := slices.ContainsFunc(s.HeldCopies, func(c HeldCopy) bool { return c.Closed })
+	return cancelledOriginal && !s.cancelledTwice() && !refusedBefore && s.orderInLineage().newer() &&
+		!slices.ContainsFunc(s.related, inDoubt)
+}
+
+// cancelledTwice reports whether the matched lineage ends with two cancellations. The second may be meant for a version that
+// has not arrived.
+func (s *situation) cancelledTwice() bool {
+	all := s.lineage.Documents
+	return len(all) > 1 && s.cancelledByPartner() && s.lineage.Ends[all[len(all)-2]].Cancellation
 }
 
 func (s *situation) suspect() bool { return s.kind == matchSuspect && !s.allowedBeside() }

@@ -156,6 +156,13 @@ var releaseRules = []Rule{
 		},
 	},
 	{
+		Name: "release-before-successor", Action: PostOutdated,
+		When: "The choice is `replace`, and a correction that arrived first cites it as its original. That correction ends the " +
+			"live revision, and the message is stored as an earlier version.",
+		applies: (*situation).replacesBeforeSuccessor,
+		detail:  (*situation).storeBeforeSuccessor,
+	},
+	{
 		Name: "release-replacing-live", Action: Supersede,
 		When:    "The choice is `replace`, and a revision is live.",
 		applies: (*situation).hasTarget,
@@ -174,6 +181,13 @@ func (h *Held) follows(c Candidate) bool { return bytes.Compare(c.ID[:], h.Alert
 // shows reports whether the operator has compared a held message with c or with another revision of c.
 func (o *Operator) shows(c Candidate) bool {
 	return o != nil && o.Held != nil && c.Lineage != nil && slices.Contains(c.Lineage.Documents, o.Held.Shown)
+}
+
+// namedAsOriginal reports whether the operator has named a document of the partner that seems to be from another supplier. The
+// sender may have corrected a party, which only a person can find out.
+func (s *situation) namedAsOriginal(c Candidate) bool {
+	named := s.Operator.releases() && s.Operator.Held.Named && s.Operator.Held.Shown == c.ID
+	return named && c.Scope == identity.OwnPartner && c.Result.Supplier != nil && c.Result.Supplier.Two
 }
 
 // overtakenBy returns a version of the held message's document that the operator has not seen, and must see first.

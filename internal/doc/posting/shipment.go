@@ -17,6 +17,8 @@ func (s *situation) staysLive(c Candidate) bool { return c.Live() && !s.Operator
 // relates reports whether a candidate can be the message's match. The packages of a void advice may be announced again.
 func (s *situation) relates(c Candidate) bool {
 	switch {
+	case s.namedAsOriginal(c):
+		return true
 	case c.Result.ByShipment:
 		return s.staysLive(c) && !s.allowsRepeatOf(c)
 	case c.Result.ByLikeness:
@@ -101,7 +103,8 @@ func (s *situation) releasedCopy() *Candidate {
 }
 
 // unreplacedShipment returns an advice that has goods of the message, and would stay live after replace. A delivery note
-// or load does not count if the replaced advice has it too, because the two were then accepted as a split delivery.
+// or load does not count if the replaced advice has it too, because the two were then accepted as a split delivery. Nor does
+// it count for an advice that may be from another supplier, which the sender could not cancel.
 func (s *situation) unreplacedShipment() *Candidate {
 	if !s.Operator.Replace {
 		return nil
@@ -111,8 +114,8 @@ func (s *situation) unreplacedShipment() *Candidate {
 		return !key.IsPackage() && !found
 	}
 	return first(s.related, func(c Candidate) bool {
-		return s.isSecondShipment(c) &&
-			(s.repeatsPackageOf(c) || slices.ContainsFunc(shipment.Shared(c.Facts.Shipment, s.Facts.Shipment), added))
+		repeatsNote := c.oneSupplier() && slices.ContainsFunc(shipment.Shared(c.Facts.Shipment, s.Facts.Shipment), added)
+		return s.isSecondShipment(c) && (s.repeatsPackageOf(c) || repeatsNote)
 	})
 }
 

@@ -45,7 +45,7 @@ type placement struct {
 func (m *matcher) apply(x *message, e *posting.Evidence, d *posting.Decision) {
 	if d.Matched != nil {
 		d.Matched.KeepUntil(KeyPurgeDate(m.Now, x.Owner.Retention.DedupWindow))
-		m.Ruling.touchMatches(e, d)
+		m.touchMatches(e, d)
 		m.Ruling.noteReissue(d)
 	}
 	if x.notes == nil {

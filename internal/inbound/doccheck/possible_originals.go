@@ -100,14 +100,15 @@ func (m *matcher) findPossibleOriginals(ctx context.Context, tx *pgtx.Tx, add fu
 	for _, x := range orphans {
 		m.markFollowed(x)
 		f := x.facts
-		consider := func(d *documents.Candidate) {
-			if d.Live && d.Class == f.Class {
+		mentions := f.Mentions()
+		documents.QueueCandidates(tx.Batch, mentions, func(i int, d *documents.Candidate) {
+			if d.Class == f.Class && (d.Live || mentions[i] == f.Cited()) { // its original may have ended meanwhile
 				add(x.group, d)
 			}
-		}
-		documents.QueueCandidates(tx.Batch, f.Mentions(), func(_ int, d *documents.Candidate) { consider(d) })
+		})
 		if f.OrderReference != "" {
-			documents.QueueOfOrder(tx.Batch, x.Owner.ID, f.Class, f.OrderReference, documentsPerIssuer, consider)
+			documents.QueueOfOrder(tx.Batch, x.Owner.ID, f.Class, f.OrderReference, documentsPerIssuer,
+				func(d *documents.Candidate) { add(x.group, d) })
 		}
 		m.unsure[x.ref] = !issuers[issuerRef{x.Owner.ID, f.IssuerKey}].choose(x, len(orphans))
 	}
@@ -145,6 +146,9 @@ func queueListing(b *pgx.Batch, ref issuerRef) *issuerListing {
 // choose notes the documents that could be the original of a correction, and reports whether there can be no others.
 // The corrections of a batch share one budget of lines.
 func (l *issuerListing) choose(x *message, corrections int) (complete bool) {
+	if hidesIssuer := !x.facts.NamesSupplier() && len(l.documents) == 0; hidesIssuer && len(x.facts.Citations()) > 0 {
+		return false // the version that it cites may in turn correct any document of the partner
+	}
 	count, rows := 0, 0
 	for _, d := range l.documents {
 		if d.Class != x.facts.Class || !x.facts.IsNear(d.IssueDate) || x.facts.CitesOtherOrder(d.OrderReference) {
@@ -169,7 +173,8 @@ func (m *matcher) queueHeldCitations(b *pgx.Batch, x *message) {
 	}
 	b.Queue(`
 		select original_number from document_decision
-		where partner_id = $1 and number = any ($2) and action = 'hold' and class = $3 and supplier = $4 and original_number <> ''
+		where partner_id = $1 and number = any ($2) and action = 'hold' and class = $3 and $4 in (supplier, '')
+			and original_number <> ''
 		limit 100`, x.Owner.ID, cited, x.facts.Class, x.profile.SupplierName,
 	).Query(func(rows pgx.Rows) (err error) {
 		m.followed[x.ref], err = pgx.CollectRows(rows, pgx.RowTo[string])

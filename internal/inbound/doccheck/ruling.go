@@ -138,7 +138,8 @@ func (u *Ruling) noteReissue(d *posting.Decision) {
 // touchMatches records the lineages on which d depends, normally that of the best match. If a message was held because
 // suppliers share its number, the best match is whichever of their documents was posted last. Posting it as a separate
 // document depends only on the document in the review, and on those that may be from its own supplier.
-func (u *Ruling) touchMatches(e *posting.Evidence, d *posting.Decision) {
+func (ck *Check) touchMatches(e *posting.Evidence, d *posting.Decision) {
+	u := ck.Ruling
 	if u == nil {
 		return
 	}
@@ -146,25 +147,26 @@ func (u *Ruling) touchMatches(e *posting.Evidence, d *posting.Decision) {
 	shown := func(c posting.Candidate) bool { return u.releases() && c.ID == e.Operator.Held.Shown }
 	heldForNumber := slices.ContainsFunc(e.Candidates, func(c posting.Candidate) bool { return shown(c) && sharesNumber(c) })
 	if d.Action != posting.Post || !heldForNumber {
-		u.touch(d.Matched)
+		ck.touch(d.Matched)
 		return
 	}
 	for _, c := range e.Candidates {
 		if c.Lineage != nil && c.Result.Verdict != identity.Different && (shown(c) || !sharesNumber(c)) {
-			u.touch(c.Lineage)
+			ck.touch(c.Lineage)
 		}
 	}
 }
 
-// touch records the state of gd. The text is stored with a proposal, so its format must not change.
-func (u *Ruling) touch(gd *lineage.Lineage) {
+// touch records the state of gd. The text is stored with a proposal, so its format must not change. It omits the IDs of the
+// documents that the decision itself posts, because they get other IDs at its approval.
+func (ck *Check) touch(gd *lineage.Lineage) {
 	words := fmt.Sprintf("%x %x %v", gd.Key, gd.Contents, gd.Imported)
 	for i, d := range gd.Documents {
-		if !gd.Stands(i) {
+		if _, isNew := ck.placements[d]; !isNew && !gd.Stands(i) {
 			words += " " + d.String()
 		}
 	}
-	u.Touched = append(u.Touched, words)
+	ck.Ruling.Touched = append(ck.Ruling.Touched, words)
 }
 
 // Obstacles returns the reasons why messages cannot be posted, in message order.
