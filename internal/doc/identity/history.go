@@ -18,6 +18,7 @@ type History struct {
 	HeldBefore    bool // a version of the later document was held for the earlier one, and has not been released
 	SideBySide    bool // the two suppliers have live documents with an equal number
 	EqualBefore   bool // an operator has posted two of those, although their dates and totals were equal
+	OwnNumbers    int  // the numbers that both have used, on different dates and for different orders
 }
 
 // ManySuppliers is the count from which suppliers cannot be one supplier before and after a correction.
@@ -74,6 +75,9 @@ func (h History) With(earlier, later *Facts, ofEarlier, ofLater []*Facts) Histor
 // an operator, because they may be one document that was posted twice.
 func (h *History) addSharedNumber(a, b *Facts) {
 	p := pair{e: a, l: b}
+	if compareText(a.Date, b.Date) == differ && p.headerOrders() == differ {
+		h.OwnNumbers++
+	}
 	if p.totals() != agree {
 		h.SideBySide = true
 	} else if a.Date == b.Date && p.headerOrders() != differ && clearlyDiffer(a, b) {

@@ -69,7 +69,8 @@ var supplierReasons = []SupplierReason{
 	{
 		Name: "same-particulars", applies: (*pair).repeatsParticulars,
 		When: "They have equal amounts for the supplier's own articles or for several lines. Or they have the same date and total, and " +
-			"come from a partner of two suppliers, or in two formats whose suppliers cannot be compared. Or they are too large to compare.",
+			"come from a partner of two suppliers, or in two formats whose suppliers cannot be compared. Two formats do not count if the " +
+			"orders differ, and the suppliers have shared two other numbers with different dates and orders. Or they are too large to compare.",
 	},
 	{
 		Name: OtherOrders, Two: true, applies: func(p *pair) bool { return p.orders() == differ },
@@ -183,14 +184,22 @@ func (p *pair) mayBeVersion() bool {
 
 func (p *pair) repeatsParticulars() bool {
 	mayBeRenamed := !p.amongManySuppliers() && p.items() != differ
+	mayBeConverted := p.mayBeConverted() && !p.countSeparately()
 	switch {
 	case p.otherOrderAndTotal():
 		return false
-	case p.awaitsLines(), p.sameDayAndAmounts() && (p.mayBeConverted() || mayBeRenamed):
+	case p.awaitsLines(), p.sameDayAndAmounts() && (mayBeConverted || mayBeRenamed):
 		return true
 	}
 	severalEqualLines := p.l.LineCount > 1 && p.lines() == agree
 	return severalEqualLines || p.sharesArticle() && p.amounts() == agree
+}
+
+// countSeparately reports whether the documents are for different orders, and their suppliers each have a counter of their own. A
+// converter might rewrite the order of each copy, but would not redate it too.
+func (p *pair) countSeparately() bool {
+	const minNumbers = 2 // one may be a corrected document that was posted twice
+	return p.history.OwnNumbers >= minNumbers && p.orders() == differ
 }
 
 func (p *pair) sameDayAndAmounts() bool {

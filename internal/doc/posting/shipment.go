@@ -113,9 +113,11 @@ func (s *situation) unreplacedShipment() *Candidate {
 		_, found := slices.BinarySearch(s.with.Facts.Shipment, key)
 		return !key.IsPackage() && !found
 	}
+	repeatsNote := func(c Candidate) bool {
+		return c.oneSupplier() && slices.ContainsFunc(shipment.Shared(c.Facts.Shipment, s.Facts.Shipment), added)
+	}
 	return first(s.related, func(c Candidate) bool {
-		repeatsNote := c.oneSupplier() && slices.ContainsFunc(shipment.Shared(c.Facts.Shipment, s.Facts.Shipment), added)
-		return s.isSecondShipment(c) && (s.repeatsPackageOf(c) || repeatsNote)
+		return s.isSecondShipment(c) && (s.repeatsPackageOf(c) || repeatsNote(c))
 	})
 }
 

@@ -13,6 +13,11 @@ const (
 	sideBySide = "invoice items=X:3:7; invoice from=bolt items=Y:4:9 -> hold; as-new 2;"
 	twoKnown   = "invoice no=71 items=X:3:7; invoice no=82 from=bolt items=Y:4:9;"
 	threeKnown = twoKnown + "invoice no=93 from=cole items=Z:6:11;"
+
+	oneSharedFee = `invoice from=acme:gln items=fee:1:50 order=4500001 date=2026-02-02
+		invoice via=hub ubl from=bolt:name items=fee:1:50 order=4600001 date=2026-02-09;`
+	ownCounters = oneSharedFee + `invoice no=2 from=acme:gln items=fee:1:50 order=4500002 date=2026-02-16
+		invoice no=2 via=hub ubl from=bolt:name items=fee:1:50 order=4600002 date=2026-02-23;`
 )
 
 func TestStoriesOfOneSupplierOrTwo(t *testing.T) {
@@ -34,6 +39,13 @@ func TestStoriesOfOneSupplierOrTwo(t *testing.T) {
 		{"equal fees for two orders needed no operator", threeKnown + `
 			invoice items=fee:1:50 order=4500123; invoice from=bolt items=fee:1:50 order=4600777
 			invoice no=2; invoice no=2 from=bolt -> hold 6`, "1 2 3 4 5 6"},
+		{"two partners' suppliers count separately, and bill one fee for two orders on one day", ownCounters + `
+			invoice no=3 from=acme:gln items=fee:1:50 order=4500003; invoice no=3 via=hub ubl from=bolt:name items=fee:1:50 order=4600003`, "1 2 3 4 5 6"},
+		{"they bill it without orders", ownCounters + `
+			invoice no=3 from=acme:gln items=fee:1:50; invoice no=3 via=hub ubl from=bolt:name items=fee:1:50 -> hold 5`, "1 2 3 4 5"},
+		{"one shared number does not show two counters", oneSharedFee + `
+			invoice no=3 from=acme:gln items=fee:1:50 order=4500003
+			invoice no=3 via=hub ubl from=bolt:name items=fee:1:50 order=4600003 -> hold 3`, "1 2 3"},
 		{"equal invoices had one name and two VAT identifiers", threeKnown + `
 			invoice from=dale vat=DE136695976; invoice from=dale vat=ATU13585627 -> hold; as-new 5
 			invoice no=2 from=dale vat=DE136695976; invoice no=2 from=dale vat=ATU13585627 -> hold 7`, "1 2 3 4 6 7"},
