@@ -5,8 +5,6 @@ package trade_test
 import (
 	"fmt"
 	"testing"
-
-	"github.com/edigw/edigw/gateway"
 )
 
 // issueCiting is like issue for a direct partner that gives each correction a number of its own.
@@ -49,6 +47,12 @@ func TestEarlierVersionDoesNotReturn(t *testing.T) {
 			s.send(first, second, cancel)
 			s.operate()
 			s.send(second)
+		},
+		"an original is dated after the replacement that cites it on a line": func(s *story) {
+			first := s.issueCiting(citesOnLine)
+			second := s.revise(first, replacement, 404)
+			first.dated = second.dated.Add(2 * day)
+			s.send(second, first)
 		},
 		"a cancellation without parties overtakes the replacement that it cites": func(s *story) {
 			first := s.issueCiting(citesPrevious)
@@ -178,8 +182,9 @@ func TestSomeDecisionLeadsToTheLastVersion(t *testing.T) {
 				s.send(namesake)
 				s.via = s.direct
 				s.send(first)
-				s.choose(gateway.ProcessAsNew, first)
+				s.operate()
 				s.send(second)
+				s.expect(first, 1)
 			},
 		})
 	})

@@ -18,7 +18,7 @@ type History struct {
 	HeldBefore    bool // a version of the later document was held for the earlier one, and has not been released
 	SideBySide    bool // the two suppliers have live documents with an equal number
 	EqualBefore   bool // an operator has posted two of those, although their dates and totals were equal
-	OwnNumbers    int  // the numbers that both have used, on different dates and for different orders
+	OwnNumbers    int  // how many other numbers both have used, on different dates and for different orders
 }
 
 // ManySuppliers is the count from which suppliers cannot be one supplier before and after a correction.
@@ -57,13 +57,19 @@ func (h History) With(earlier, later *Facts, ofEarlier, ofLater []*Facts) Histor
 	h.Concurrent = h.BothKnown && len(others) > 1 && slices.ContainsFunc(others, func(first *Facts) bool {
 		return slices.ContainsFunc(ofEarlier, func(f *Facts) bool { return f.Sent > first.Sent })
 	})
+	ownNumbers := map[string]bool{}
 	for _, a := range ofEarlier {
 		for _, b := range ofLater {
-			if a.Numbered() && a.Number == b.Number && onlySuppliersDiffer(a, b) {
-				h.addSharedNumber(a, b)
+			if !a.Numbered() || a.Number != b.Number || !onlySuppliersDiffer(a, b) {
+				continue
+			}
+			h.addSharedNumber(a, b)
+			if otherNumber(a) && compareText(a.Date, b.Date) == differ && compareOrders(a.order, b.order) == differ {
+				ownNumbers[a.Number] = true
 			}
 		}
 	}
+	h.OwnNumbers = len(ownNumbers)
 	sameAccount := func(f *Facts) bool { return overlap(f.accounts, later.accounts) }
 	bothUseAccount := slices.ContainsFunc(ofEarlier, sameAccount) && slices.ContainsFunc(ofLater, sameAccount)
 	mayBeTwoNames := h.Suppliers == 2 // of one supplier, which uses both at the same time
@@ -75,9 +81,6 @@ func (h History) With(earlier, later *Facts, ofEarlier, ofLater []*Facts) Histor
 // an operator, because they may be one document that was posted twice.
 func (h *History) addSharedNumber(a, b *Facts) {
 	p := pair{e: a, l: b}
-	if compareText(a.Date, b.Date) == differ && p.headerOrders() == differ {
-		h.OwnNumbers++
-	}
 	if p.totals() != agree {
 		h.SideBySide = true
 	} else if a.Date == b.Date && p.headerOrders() != differ && clearlyDiffer(a, b) {

@@ -368,11 +368,17 @@ func (p *pair) totals() outcome {
 func (p *pair) references() outcome {
 	e, l := p.e, p.l
 	order := compareOrders(e.order, l.order)
-	if renumberedOrder := l.Class == msgtype.Order && p.link >= cites; renumberedOrder { // its order is its own number
+	if p.renumbersOrder() {
 		order = unknown
 	}
 	all := [...]outcome{order, compareText(e.deliveries, l.deliveries), compareText(e.period, l.period)}
 	return slices.Max(all[:])
+}
+
+// renumbersOrder reports whether a citation links two orders with different numbers, which may be versions of one order. An
+// order for other items may instead be a follow-up order.
+func (p *pair) renumbersOrder() bool {
+	return p.l.Class == msgtype.Order && p.link >= cites && p.items() != differ
 }
 
 func (p *pair) lines() outcome {

@@ -44,6 +44,13 @@ func (f *Facts) Cited() string {
 	return reference(f.citedOnLine)
 }
 
+// SetCited completes the summary of a stored document, which has no lines, with its stored value of Cited.
+func (f *Facts) SetCited(number string) {
+	if f.Cited() == "" {
+		f.citedOnLine = number
+	}
+}
+
 // link is the relation between the numbers of two documents.
 type link uint8
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/internal/doc/compare"
 	"github.com/edigw/edigw/internal/doc/identity"
+	"github.com/edigw/edigw/internal/doc/model"
 )
 
 // This file has the conditions for corrections that have a number of their own. Each cites its predecessor, and they may arrive
@@ -52,8 +53,10 @@ func (s *situation) mayBeUnnamedVersion(c Candidate) bool {
 		return o.Held.Shown == c.ID || o.shows(c)
 	}
 	correctedInvoice := c.Facts.IsCorrection() && !c.Facts.Corrects() // it never ends its original
-	// An orphan still lacks its original after a further correction has ended it.
-	return s.Facts.IsCorrection() && s.staysLive(c) || c.Orphan || correctedInvoice && c.inForce() || c.Result.OnLine
+	// An orphan that began a lineage still lacks its original after a further correction has ended it.
+	beganLineage := c.Orphan && c.Lineage != nil && c.Lineage.Documents[0] == c.ID
+	awaitsOriginal := (c.Orphan || correctedInvoice) && c.inForce() || beganLineage
+	return s.Facts.IsCorrection() && s.staysLive(c) || awaitsOriginal || c.Result.OnLine
 }
 
 // successor returns a correction that arrived before the message, and cites it as its original.
@@ -72,7 +75,7 @@ func (s *situation) outdatedOnArrival() bool {
 	}
 	_, chainIsLive := next.Lineage.Standing()
 	issuedLater := s.Facts.CompareIssued(next.Facts.Issued()) > 0
-	mayBeReissue := !s.revises() && (issuedLater || !chainIsLive && !s.sentBefore(next.Stamp))
+	mayBeReissue := !s.revises() && (issuedLater || !chainIsLive && !s.certainlySentBefore(next.Stamp))
 	staysBeside := func(c Candidate) bool {
 		corrected := s.kind == matchLineage && c.Lineage == s.lineage && s.booked() == ""
 		return c.Live() && c.Lineage != next.Lineage && !corrected
@@ -103,19 +106,30 @@ func (s *situation) leavesSuccessorBeside() bool {
 	return s.kind == matchLineage && !s.cancels() && next != nil && next.Lineage != s.lineage
 }
 
-// replacesBeforeSuccessor reports whether an operator applies a replacement that a later correction has already ended. That
-// correction must be from its supplier, or name no supplier.
-func (s *situation) replacesBeforeSuccessor() bool {
+// linksSuccessor reports whether the message is a replacement that probably lies between a live document and its successor.
+func (s *situation) linksSuccessor() bool {
 	next := s.successor()
-	if next == nil || !s.replacesShown || !s.revises() || s.cancels() || s.foreign() || !s.hasTarget() {
+	if next == nil || !s.revises() || s.cancels() || s.foreign() || next.Lineage == s.lineage || !s.hasTarget() {
 		return false
 	}
 	isOwn := next.Scope == identity.OwnPartner && (next.oneSupplier() || !next.Facts.NamesSupplier())
-	return isOwn && next.Lineage != s.lineage
+	isLater := next.Result.Near && s.Facts.CompareIssued(next.Facts.Issued()) <= 0
+	return isOwn && isLater && !slices.ContainsFunc(s.related, s.hasSameNumber)
 }
 
 func (s *situation) holdBesideSuccessor(d *Decision) {
-	s.hold(d, identity.Correction, identity.Reason{Code: "cited-by-correction", Text: fmt.Sprintf("Correction %s, which arrived "+
-		"earlier, cites this one as its original, so this one is not the last version. If the partner confirms that, choose replace "+
-		"to end the live document; keep_original leaves it live.", compare.Clean(s.successor().Facts.Number))})
+	text := fmt.Sprintf("Correction %s, which arrived earlier, cites this one as its original. Ask the partner which version is "+
+		"the last.", compare.Clean(s.successor().Facts.Number))
+	if s.linksSuccessor() {
+		text += " If it is that correction, choose replace, which ends the live document and stores this one as an earlier " +
+			"version. If it is this one, choose replace and name the live document as the original."
+	}
+	s.hold(d, identity.Correction, identity.Reason{Code: "cited-by-correction", Text: text})
+}
+
+// citesAnonymously reports whether the message is a correction that cites another document, and names no supplier. The
+// version that it cites may in turn correct any document of the partner.
+func (s *situation) citesAnonymously() bool {
+	f := s.Facts
+	return f.IsCorrection() && f.Class != model.ClassGeneric && !f.NamesSupplier() && len(f.Citations()) > 0
 }

@@ -43,7 +43,7 @@ type Evidence struct {
 	PartlyCompared bool // a despatch advice with the same goods may be missing from Candidates
 
 	// OriginalMayBeMissed is set for a correction if a live document that could be its original may be missing from Candidates,
-	// because its issuer is unknown or has too many, or one is arriving in another transaction.
+	// because its issuer has too many, or one is arriving in another transaction.
 	OriginalMayBeMissed bool
 
 	Twin           *Ref // a live document that differs only in its number
@@ -58,7 +58,7 @@ type HeldCopy struct {
 	OriginalPurged bool   // the document for which it was held is no longer stored
 
 	Drift  uuid.UUID // the alert of the drifted interchange
-	Closed bool      // its alert was closed without posting it
+	Closed bool      // that alert was closed without posting it
 }
 
 // ExactRepeat reports whether the message is decided by its content digest alone. The caller can then skip the
@@ -85,7 +85,7 @@ type Message struct {
 }
 
 // AbsorbedBy reports whether l was imported or already has the message's content. A document that was replaced or cancelled
-// cannot back the acknowledgement of a later message. It absorbs only a copy, or a message that was sent before the one that
+// cannot back the acknowledgement of a later message. It absorbs only a copy, or a message that was certainly sent before the one that
 // ended it. A cancellation is never absorbed while that would leave its document live.
 func (m *Message) AbsorbedBy(l *lineage.Lineage) bool {
 	i, known := l.Find(m.Facts.Content)

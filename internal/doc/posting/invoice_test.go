@@ -29,6 +29,7 @@ type invoice struct {
 	partner, number, function, total, account, stamp string
 	date, cites, item                                string
 	ubl, summary, creditNote, otherSupplier          bool
+	anonymous                                        bool
 	amend                                            func(*posting.Evidence)
 }
 
@@ -49,6 +50,10 @@ func (v invoice) message() postingtest.Message {
 		Totals: model.Totals{Payable: total}, Detail: model.Detail{Parties: []model.Party{supplier}}}
 	if v.cites != "" {
 		d.Detail.References = []model.Reference{{Role: "invoice", Number: v.cites}}
+	}
+	if v.anonymous {
+		d.Detail.Parties, d.Totals = nil, model.Totals{}
+		v.summary = true
 	}
 	if v.ubl {
 		d.MessageType = edi.UBLInvoice

@@ -101,8 +101,9 @@ func (m *Message) sentBefore(stamp string) bool {
 
 // certainlySentBefore is like sentBefore, but never relies on the clock alone, which may be wrong by any amount.
 func (m *Message) certainlySentBefore(stamp string) bool {
-	order, neighbours := compareReferences(parseStamp(m.Stamp).reference, parseStamp(stamp).reference)
-	lowerReference := order < 0 && (neighbours || m.Counting != Unordered)
+	own, other := parseStamp(m.Stamp), parseStamp(stamp)
+	order, neighbours := compareReferences(own.reference, other.reference)
+	lowerReference := order < 0 && !m.mayRestart(own, other) && (neighbours || m.Counting == CountsUp)
 	return m.sentBefore(stamp) && (lowerReference || m.envelopeOrder(stamp).position < 0)
 }
 

@@ -64,9 +64,8 @@ func CountingOf(stamps []string) Counting {
 // neighbour still casts doubt on the clock.
 func (m *Message) counterOrder(own, other stamp) (order int, lower bool) {
 	order, neighbours := compareReferences(own.reference, other.reference)
-	restarts := m.References == CountNever || m.References == CountDaily && own.day() != other.day()
 	switch {
-	case restarts && order < 0:
+	case m.mayRestart(own, other) && order < 0:
 		return 0, false
 	case m.Counting == CountsUp, neighbours && m.Counting == CountingUnknown:
 		return order, false
@@ -74,6 +73,11 @@ func (m *Message) counterOrder(own, other stamp) (order int, lower bool) {
 		return min(order, 0), false
 	}
 	return 0, order < 0 && m.Counting == CountingUnknown
+}
+
+// mayRestart reports whether the partner's settings allow its counter to restart between two interchanges.
+func (m *Message) mayRestart(own, other stamp) bool {
+	return m.References == CountNever || m.References == CountDaily && own.day() != other.day()
 }
 
 // maxNeighbourGap is a difference that random references rarely stay within.

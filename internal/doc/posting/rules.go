@@ -101,8 +101,9 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "repeat-of-void", Action: Absorb,
-		When: "It has the content of a replaced or cancelled document. It is a copy, or was sent before the message that ended that " +
-			"document. Or it repeats a cancellation, and no version is live. Or it is an original that the partner has replaced, in a batch that is sent again to change another message. It raises `document-void` unless it is a cancellation.",
+		When: "It has the content of a replaced or cancelled document. It is a copy, or its control reference or position shows that it " +
+			"was sent before the message that ended that document. Or it repeats a cancellation, and no version is live. Or it is an " +
+			"original that the partner has replaced, in a batch that is sent again to change another message. It raises `document-void` unless it is a cancellation.",
 		applies: func(s *situation) bool { return s.absorbedOnArrival() || s.inResentBatch() },
 		detail:  (*situation).absorbContent,
 	},
@@ -203,8 +204,7 @@ var arrivalRules = []Rule{
 	{
 		Name: "advice-after-cancellation", Action: Reissue,
 		When: "It is a newer despatch advice with the number of one that was posted and then cancelled. It has other " +
-			"content, and resembles no live despatch advice. The partner has sent no further cancellation, and no operator has " +
-			"refused it before.",
+			"content, and resembles no live despatch advice. The partner has sent no further cancellation, and it was not held before.",
 		applies: (*situation).correctsCancelledAdvice,
 	},
 	{
@@ -284,11 +284,8 @@ var arrivalRules = []Rule{
 	},
 	{
 		Name: "correction-held-before", Action: Hold,
-		When: "It corrects a live document, and was held before. An operator may have refused it.",
-		applies: func(s *situation) bool {
-			heldAlone := func(c HeldCopy) bool { return c.Stamp != "" }
-			return s.kind == matchLineage && s.hasTarget() && slices.ContainsFunc(s.HeldCopies, heldAlone)
-		},
+		When:    "It corrects a live document, and was held before. An operator may have refused it.",
+		applies: func(s *situation) bool { return s.kind == matchLineage && s.hasTarget() && s.heldBefore() },
 		detail: func(s *situation, d *Decision) {
 			s.hold(d, suspicionUnordered, identity.Reason{Code: "held-before", Text: "The same correction was held before, so " +
 				"its new envelope does not show that it is the last version. Ask the partner."})
@@ -308,11 +305,21 @@ var arrivalRules = []Rule{
 	{
 		Name: "correction-not-comparable", Action: Hold,
 		When: "It is a correction whose original was not found, and its supplier has [too many](identity.md#limits) documents that " +
-			"could be the original, or one of them is arriving at the same moment. Or it cites its original, and names no supplier.",
+			"could be the original, or one of them is arriving at the same moment.",
 		applies: func(s *situation) bool { return s.OriginalMayBeMissed && s.unmatched() },
 		detail: func(s *situation, d *Decision) {
 			s.hold(d, identity.Unnamed, identity.Reason{Code: "lookup-limit", Text: "Its original was not found, and it could not " +
 				"be compared with every document of its supplier. Ask the partner which document it corrects."})
+		},
+	},
+	{
+		Name: "correction-without-supplier", Action: Hold,
+		When:    "It is a correction that names no supplier, and the document that it cites was not found.",
+		applies: func(s *situation) bool { return s.citesAnonymously() && s.unmatched() },
+		detail: func(s *situation, d *Decision) {
+			s.hold(d, identity.Unnamed, identity.Reason{Code: "supplier-missing", Text: "It names no supplier, and the document " +
+				"that it cites has not arrived. Ask the partner to send that document. Then choose replace, and name it as " +
+				"the original. If it will not come, choose process_as_new, so that a late copy is held."})
 		},
 	},
 	{
@@ -407,9 +414,13 @@ func (s *situation) correctsCancelledAdvice() bool {
 	// If only its corrections have arrived, the message may be the first original, in a late envelope.
 	isOriginal := func(c Candidate) bool { return c.Lineage == s.lineage && !c.Facts.Corrects() }
 	cancelledOriginal := s.cancelledByPartner() && slices.ContainsFunc(s.related, isOriginal)
-	refusedBefore := slices.ContainsFunc(s.HeldCopies, func(c HeldCopy) bool { return c.Closed })
-	return cancelledOriginal && !s.cancelledTwice() && !refusedBefore && s.orderInLineage().newer() &&
-		!slices.ContainsFunc(s.related, inDoubt)
+	mayBeOld := s.cancelledTwice() || s.heldBefore() || !s.orderInLineage().newer()
+	return cancelledOriginal && !mayBeOld && !slices.ContainsFunc(s.related, inDoubt)
+}
+
+// heldBefore reports whether a copy of the message was held on its own. An operator may have refused it.
+func (s *situation) heldBefore() bool {
+	return slices.ContainsFunc(s.HeldCopies, func(c HeldCopy) bool { return c.Stamp != "" })
 }
 
 // cancelledTwice reports whether the matched lineage ends with two cancellations. The second may be meant for a version that

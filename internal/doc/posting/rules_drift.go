@@ -15,8 +15,8 @@ import (
 var driftRules = []Rule{
 	{
 		Name: "drift-unmatched", Action: Post,
-		When:    "Every earlier document is different.",
-		applies: (*situation).unmatched,
+		When:    "Every earlier document is different, and it is no correction whose original may have been missed.",
+		applies: func(s *situation) bool { return s.unmatched() && !s.OriginalMayBeMissed && !s.citesAnonymously() },
 	},
 	{
 		Name: "drift-repeats-imported", Action: Absorb,

@@ -158,8 +158,8 @@ var releaseRules = []Rule{
 	{
 		Name: "release-before-successor", Action: PostOutdated,
 		When: "The choice is `replace`, and a correction that arrived first cites it as its original. That correction ends the " +
-			"live revision, and the message is stored as an earlier version.",
-		applies: (*situation).replacesBeforeSuccessor,
+			"live revision, and the message is stored as an earlier version. The operator has named no original.",
+		applies: func(s *situation) bool { return s.replacesShown && !s.Operator.Held.Named && s.linksSuccessor() },
 		detail:  (*situation).storeBeforeSuccessor,
 	},
 	{

@@ -140,6 +140,8 @@ var ruleCases = []struct {
 		result{posting.PostOutdated, 3, nil, "document-void"}},
 	{"correction-with-successor", []step{original, send(invoice{number: "817", function: replacement, total: "7", cites: "816", item: "22"}), secondVersion},
 		result{posting.Hold, 1, []int{1, 2}, "document-held"}},
+	{"correction-without-supplier", []step{send(invoice{number: "817", function: cancellation, cites: "816", anonymous: true})},
+		result{posting.Hold, 0, nil, "document-held"}},
 	{"release-before-successor", []step{original, send(invoice{number: "817", function: replacement, total: "7", cites: "816", item: "22"}), secondVersion,
 		asReplacement},
 		result{posting.PostOutdated, 2, []int{2}, "document-void"}},

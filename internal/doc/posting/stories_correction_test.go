@@ -21,6 +21,8 @@ func numbered(format string, n int) string {
 }
 
 func TestStoriesOfACorrectionAndItsOriginal(t *testing.T) {
+	const chainWithGap = `invoice; invoice replacement no=3 cites=2 items=B:2:8
+		invoice replacement no=2 cites=1 items=A:9:10 -> hold 1 cited-by-correction;`
 	long := strings.Repeat("x7", 80)
 	tell(t, []story{
 		{"only the delivery note links them", `
@@ -83,6 +85,19 @@ func TestStoriesOfACorrectionAndItsOriginal(t *testing.T) {
 		{"the middle of a chain arrives last", `
 			invoice; invoice replacement no=3 cites=2 items=A:8:10 -> hold; as-new 2
 			invoice replacement no=2 cites=1 items=A:9:10 -> post-outdated 3`, "3"},
+		{"the middle of a chain arrives after a correction for other goods", chainWithGap + `replace 3 -> post-outdated 2`, "2"},
+		{"the operator knows that it is the last version", chainWithGap + `replace 3 original=1 -> supersede 1`, "2 4"},
+		{"last year's correction cited the same number", `
+			invoice cancellation no=3 cites=2 date=2025-02-03 items=B:2:8; invoice no=2 -> hold; as-new 2
+			invoice replacement no=2 items=A:9:10 -> hold; replace 4 -> supersede 3`, "5"},
+		{"an order cites its original", `order no=PO-1; order replacement no=PO-2 +RFF+OP:PO-1 items=A:9:10 -> supersede 1`, "2"},
+		{"a follow-up order for other items is replaced before it arrives", `
+			order no=PO-1; order replacement no=PO-2 +RFF+OP:PO-1 items=B:2:8 -> hold 1`, "1"},
+		{"a reissue follows the cancellation that cites it, in an envelope with a wrong year", `
+			invoice cancellation no=2 cites=1 ref=734019283; invoice sent=2025-03-02 ref=120394857 -> hold 1`, ""},
+		{"a stale replacement does not hold the next invoice", `
+			invoice ref=100; invoice replacement items=A:9:10 sent=2026-03-04 ref=110 -> supersede
+			invoice replacement items=A:8:10 sent=2026-03-03 ref=105 -> post-outdated; invoice no=2`, "2 4"},
 		{"it would end an invoice that is booked", `
 			invoice; invoice replacement no=3 cites=2 items=A:8:10 -> hold; as-new 2
 			invoice replacement no=2 cites=1 items=A:9:10 booked=1 -> hold`, "1 3"},
@@ -113,6 +128,11 @@ func TestStoriesOfTheOrderOfVersions(t *testing.T) {
 			invoice sender=; invoice replacement items=A:9:10 sender= -> supersede; invoice replacement items=A:8:10 ref=3 -> hold 2`, "2"},
 		{"a wrong clock may explain why a reissue seems an hour older", cancelled + `
 			invoice sent=2026-03-02T07:20 ref=F3A -> hold cancelled-document`, ""},
+		{"a new partner with random references reissues an invoice in an envelope with a wrong year", `
+			invoice ref=500000; invoice cancellation ref=734019283 -> supersede 1
+			invoice sent=2025-03-02 ref=120394857 -> hold cancelled-document`, ""},
+		{"a daily counter has restarted, and the envelope has a wrong year", cancelled + `
+			invoice sent=2025-03-03 ref=100 daily-references -> hold cancelled-document`, ""},
 		{"a replacement follows the cancellation in one interchange", `
 			invoice; invoice cancellation sent=2026-03-03 ref=200 -> supersede
 			invoice replacement items=A:9:10 sent=2026-03-03 ref=200 index=1 -> reissue`, "3"},

@@ -43,6 +43,10 @@ func TestStoriesOfOneSupplierOrTwo(t *testing.T) {
 			invoice no=3 from=acme:gln items=fee:1:50 order=4500003; invoice no=3 via=hub ubl from=bolt:name items=fee:1:50 order=4600003`, "1 2 3 4 5 6"},
 		{"they bill it without orders", ownCounters + `
 			invoice no=3 from=acme:gln items=fee:1:50; invoice no=3 via=hub ubl from=bolt:name items=fee:1:50 -> hold 5`, "1 2 3 4 5"},
+		{"one of them has used their only shared number twice", oneSharedFee + `
+			invoice from=acme:gln items=fee:1:50 order=4500009 date=2026-02-20 -> hold; as-new 3
+			invoice no=3 from=acme:gln items=fee:1:50 order=4500003
+			invoice no=3 via=hub ubl from=bolt:name items=fee:1:50 order=4600003 -> hold 5`, "1 2 4 5"},
 		{"one shared number does not show two counters", oneSharedFee + `
 			invoice no=3 from=acme:gln items=fee:1:50 order=4500003
 			invoice no=3 via=hub ubl from=bolt:name items=fee:1:50 order=4600003 -> hold 3`, "1 2 3"},

@@ -63,6 +63,7 @@ func newCandidate(host Host, d *documents.Candidate) *candidate {
 		rows:      d.LineCount + d.PackageCount,
 		messageID: d.MessageID, messageIndex: d.MessageIndex, messageSHA256: d.MessageSHA256,
 	}
+	c.Facts.SetCited(d.Cited)
 	c.looksLikeList = model.LooksLikeInvoiceList(&d.Document)
 	c.Facts.Sender, c.Facts.Sent = dedup.SenderOf(d.MessageID), sentOn(c.Facts.Format, d.Stamp, d.Received)
 	return c

@@ -45,10 +45,7 @@ func (l *heldLookup) queue(b *pgx.Batch) {
 		from unnest((select $1::text[]), (select $2::bytea[]), (select $3::bytea[]))
 			with ordinality as k (partner_id, content, copy, place)
 		cross join lateral (
-			(select h.held_stamp, '00000000-0000-0000-0000-000000000000'::uuid,
-				h.action = 'hold' and not exists (
-					select from drift_alert a where a.partner_id = k.partner_id collate "C" and a.message_id = h.message_id
-						and a.state in ('open', 'in_review', 'awaiting_approval') offset 0),
+			(select h.held_stamp, '00000000-0000-0000-0000-000000000000'::uuid, false,
 				h.original_partner = h.partner_id and not exists (
 					select from document d where d.partner_id = k.partner_id collate "C" and d.document_id = h.original_id offset 0)
 			from document_decision h where h.partner_id = k.partner_id collate "C" and h.held_content = k.content limit 100)

@@ -146,9 +146,6 @@ func queueListing(b *pgx.Batch, ref issuerRef) *issuerListing {
 // choose notes the documents that could be the original of a correction, and reports whether there can be no others.
 // The corrections of a batch share one budget of lines.
 func (l *issuerListing) choose(x *message, corrections int) (complete bool) {
-	if hidesIssuer := !x.facts.NamesSupplier() && len(l.documents) == 0; hidesIssuer && len(x.facts.Citations()) > 0 {
-		return false // the version that it cites may in turn correct any document of the partner
-	}
 	count, rows := 0, 0
 	for _, d := range l.documents {
 		if d.Class != x.facts.Class || !x.facts.IsNear(d.IssueDate) || x.facts.CitesOtherOrder(d.OrderReference) {

@@ -40,6 +40,7 @@ type Candidate struct {
 	Live          bool      // not replaced, not cancelled, and not a cancellation
 	Orphan        bool      // a replacement or cancellation that ended no document
 	ValuesHash    int64     // see Row.ValuesHash
+	Cited         string    // see Row.Cited
 }
 
 // QueueCandidates queues a lookup of the documents of all partners, live or not, that have one of the given IndexForms
@@ -141,7 +142,7 @@ const candidateColumns = `partner_id, document_id, test, class, type_code, numbe
 	detail->'dates', message_id, message_index, message_sha256, stamp, coalesce(arrived_at, received_at) as received_at,
 	coalesce(erp_key, document_id),
 	lineage_key, superseded_by is null and cancelled_by is null as live, case when ` + isFormerX12 + ` then segments end,
-	coalesce(values_hash, 0) as values_hash, ` + isOrphan + ` as orphan`
+	coalesce(values_hash, 0) as values_hash, ` + isOrphan + ` as orphan, coalesce(cited_number, '') as cited`
 
 // scanCandidates reads rows that have one column of type T, followed by candidateColumns.
 func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
@@ -156,7 +157,7 @@ func scanCandidates[T any](rows pgx.Rows, found func(T, *Candidate)) error {
 			orEmpty{&c.Supplier.Name}, orEmpty{&c.Buyer.ID}, orEmpty{&c.Buyer.Name},
 			orEmpty{&c.OrderReference}, orEmpty{&c.Currency}, &t.Payable, &t.TaxInclusive,
 			&t.TaxExclusive, &c.LineCount, &c.PackageCount, &parties, &references, &dates, &c.MessageID, &c.MessageIndex, &digest, &c.Stamp,
-			&c.Received, &c.Key, &lineage, &c.Live, &segments, &c.ValuesHash, &c.Orphan); err != nil {
+			&c.Received, &c.Key, &lineage, &c.Live, &segments, &c.ValuesHash, &c.Orphan, &c.Cited); err != nil {
 			return err
 		}
 		for _, part := range [...]struct {

@@ -25,6 +25,7 @@ func summarise(d *model.Document) *summaries {
 	header.Packages = nil
 	model.SetDigests(&header, [32]byte{}, [32]byte{})
 	s := &summaries{arriving: identity.Summarise(d), stored: identity.Summarise(&header)}
+	s.stored.SetCited(s.arriving.Cited())
 	s.lookups = s.arriving.Lookups()
 	s.indexed = append(docnumber.IndexForms(d.Number), s.arriving.Cited())
 	return s
