@@ -319,8 +319,8 @@ func (x *decisionTask) checkEffect() error {
 	}
 	endsOriginal := slices.ContainsFunc(x.pl.check.Ended, func(e doccheck.Ending) bool { return e.Old == x.d.Original })
 	if x.d.Original != uuid.Nil && changes > 0 && !endsOriginal && !x.pl.ruling.Reissued {
-		return refusal(DoesNotPost, "document %s would not be replaced: name a document with the held "+
-			"message's number, as `edigw drift show %s` lists them", x.d.Original, x.alert.ID)
+		return refusal(DoesNotPost, "document %s would not be replaced: name a document with the number that the held "+
+			"message has or cites, as `edigw drift show %s` lists them", x.d.Original, x.alert.ID)
 	}
 	for _, m := range x.pl.ruling.Ignored {
 		refused.Why = append(refused.Why, fmt.Sprintf("document %s (message index %d) would not be posted, because rule %s "+

@@ -5,6 +5,8 @@ package trade_test
 import (
 	"fmt"
 	"testing"
+
+	"github.com/edigw/edigw/gateway"
 )
 
 // issueCiting is like issue for a direct partner that gives each correction a number of its own.
@@ -154,6 +156,28 @@ func TestSomeDecisionLeadsToTheLastVersion(t *testing.T) {
 			s.deliver(batch)
 			s.operate()
 			s.expect(third, 0)
+		},
+		"a batch is sent again with a chain of corrections, the last first": func(s *story) {
+			first := s.issueCiting(citesPrevious)
+			earlier := s.wrap(first)
+			s.deliver(earlier)
+			second, third := s.revise(first, replacement, 380), s.revise(first, replacement, 42)
+			batch := s.wrap(third, second, first)
+			batch.reference, batch.sameReferenceAs = earlier.reference, earlier
+			s.deliver(batch)
+			s.choose(gateway.Replace, third)
+			s.expect(third, 0)
+		},
+		"a batch is sent again with a change and a return to the original": func(s *story) {
+			first := s.issue(1, glnOnly)
+			earlier := s.wrap(first)
+			s.deliver(earlier)
+			second, third := s.revise(first, original, 380), s.revise(first, original, 400)
+			batch := s.wrap(second, third)
+			batch.reference, batch.sameReferenceAs = earlier.reference, earlier
+			s.deliver(batch)
+			s.choose(gateway.Replace, second)
+			s.expect(second, 1)
 		},
 		"the operator names an original that seems to be another supplier's": func(s *story) {
 			first, branch, namesake := s.issue(1, glnOnly), s.issue(101, glnOnly), s.issue(3, glnOnly)

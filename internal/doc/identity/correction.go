@@ -43,9 +43,12 @@ func (p *pair) withCorrection(r Result) Result {
 	r.Suspicion = Unnamed
 	r.ByLikeness = true
 	r.OnLine = correction.citesOnLine(original)
-	r.Reasons = append(r.Reasons, Reason{"possible-original", fmt.Sprintf("The original of correction %s was not found. It may be %s, "+
-		"which the correction mentions or resembles. Ask the partner before you choose replace.",
-		quoted(correction.Number), quoted(original.Number))})
+	text := "The original of correction %s was not found. It may be %s, which the correction mentions or resembles."
+	if r.OnLine {
+		text = "Correction %s cites %s only on a line, so it may not correct the whole document."
+	}
+	r.Reasons = append(r.Reasons, Reason{"possible-original",
+		fmt.Sprintf(text+" Ask the partner before you choose replace.", quoted(correction.Number), quoted(original.Number))})
 	return r
 }
 

@@ -378,7 +378,8 @@ func (p *pair) references() outcome {
 // renumbersOrder reports whether a citation links two orders with different numbers, which may be versions of one order. An
 // order for other items may instead be a follow-up order.
 func (p *pair) renumbersOrder() bool {
-	return p.l.Class == msgtype.Order && p.link >= cites && p.items() != differ
+	isSibling := p.link == identical && p.e.Number != p.l.Number // see withCorrection
+	return p.l.Class == msgtype.Order && (p.link >= cites || isSibling) && p.items() != differ
 }
 
 func (p *pair) lines() outcome {

@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/compare"
+	"github.com/edigw/edigw/internal/doc/docnumber"
 	"github.com/edigw/edigw/internal/doc/identity"
 	"github.com/edigw/edigw/internal/doc/model"
 )
@@ -125,6 +126,34 @@ func (s *situation) holdBesideSuccessor(d *Decision) {
 			"version. If it is this one, choose replace and name the live document as the original."
 	}
 	s.hold(d, identity.Correction, identity.Reason{Code: "cited-by-correction", Text: text})
+}
+
+// precedesByCitation reports whether a correction in the matched lineage cites the message, which is not dated later,
+// and the live version has another number.
+func (s *situation) precedesByCitation() bool {
+	if s.lineage == nil || s.cancels() || !s.hasTarget() {
+		return false
+	}
+	if live := s.lastVersion(); live == nil || live.Facts.Number == s.Facts.Number {
+		return false
+	}
+	return slices.ContainsFunc(s.Candidates, func(c Candidate) bool {
+		cites := c.Facts.Cited() != "" && docnumber.MayBeSame(c.Facts.Cited(), s.Facts.Number)
+		return c.Lineage == s.lineage && cites && s.Facts.CompareIssued(c.Facts.Issued()) <= 0
+	})
+}
+
+// leftUncancelled returns a live document that a held cancellation cites, and that the operator's decision would not end.
+func (s *situation) leftUncancelled() *Candidate {
+	if !s.cancels() || s.Operator.Held.Named {
+		return nil
+	}
+	return first(s.related, func(c Candidate) bool {
+		isOwn := c.Scope == identity.OwnPartner && (c.oneSupplier() || !s.Facts.NamesSupplier())
+		isCited := slices.Contains(s.Facts.Citations(), c.Facts.Number) && c.Facts.TypeCode == s.Facts.TypeCode && c.Result.Near
+		ends := s.Operator.Replace && c.Lineage == s.lineage
+		return c.Live() && isOwn && isCited && !ends
+	})
 }
 
 // citesAnonymously reports whether the message is a correction that cites another document, and names no supplier. The

@@ -192,7 +192,8 @@ func (s *situation) matchSame(best Candidate) match {
 			return best.as(matchLineage)
 		}
 		best.Result.Reasons = append(slices.Clip(best.Result.Reasons),
-			identity.Reason{Code: "several-originals", Text: "Several live documents could be the original."})
+			identity.Reason{Code: "several-originals", Text: "Several live documents could be the original. " +
+				"A decision ends only one of them, so ask the partner to correct any other separately."})
 	default: // it would bring a void document back, which is safe only if nothing has taken its place
 		replacedElsewhere := best.Lineage.Ends[best.Lineage.Latest()].Superseded
 		tookPlace := func(c Candidate) bool {

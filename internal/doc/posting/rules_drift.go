@@ -51,8 +51,8 @@ var driftRules = []Rule{
 	},
 	{
 		Name: "drift-replaces-payload", Action: Supersede,
-		When:    "The choice is `replace`, and a live revision is from the original payload.",
-		applies: (*situation).replacesPayload,
+		When:    "The choice is `replace`, a live revision is from the original payload, and no earlier correction cites the message.",
+		applies: func(s *situation) bool { return s.replacesPayload() && !s.leavesSuccessorBeside() },
 		detail:  func(s *situation, d *Decision) { s.end(d, s.replacedRevisions()...) },
 	},
 	{
@@ -110,6 +110,10 @@ func (s *situation) omittedByDecision() bool {
 // content, or -1.
 func (s *situation) unchangedOriginal() int {
 	if s.Operator == nil || s.lineage == nil {
+		return -1
+	}
+	changedByPayload := func(c Candidate) bool { return c.Lineage == s.lineage && c.Uncommitted && !c.Facts.Corrects() }
+	if slices.ContainsFunc(s.Candidates, changedByPayload) { // the message may return to the original
 		return -1
 	}
 	for i, id := range slices.Backward(s.lineage.Documents) {

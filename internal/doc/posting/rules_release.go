@@ -59,7 +59,8 @@ var releaseRules = []Rule{
 		applies: (*situation).replacesUnseen,
 		detail: func(s *situation, d *Decision) {
 			d.Refusal = fmt.Sprintf("document %s would replace %s (%s), which this review does not show: compare the two and "+
-				"name it as the original, or use process_as_new or keep_original", s.Facts.Number, s.with.Facts.Number, s.with.ID)
+				"name it as the original, or use process_as_new or keep_original, which leave it in force",
+				s.Facts.Number, s.with.Facts.Number, s.with.ID)
 		},
 	},
 	{
@@ -90,6 +91,28 @@ var releaseRules = []Rule{
 		detail: func(s *situation, d *Decision) {
 			d.Refusal = fmt.Sprintf("document %s is dated before correction %s, which it would replace: use keep_original, or name "+
 				"document %s as the original if the correction is out of date", s.Facts.Number, s.with.Facts.Number, s.with.ID)
+		},
+	},
+	{
+		Name: "release-undoing-successor", Action: Refuse,
+		When: "The choice is `replace`, and it would end a correction that follows it by its citations. The operator has not " +
+			"named that correction.",
+		applies: func(s *situation) bool { return s.replacesShown && !s.Operator.Held.Named && s.precedesByCitation() },
+		detail: func(s *situation, d *Decision) {
+			d.Original = s.lastVersion().ref()
+			d.Refusal = fmt.Sprintf("document %s has been corrected, and would replace its own correction %s: use keep_original, "+
+				"or name document %s as the original if the correction is out of date", s.Facts.Number, d.Original.Number, d.Original.ID)
+		},
+	},
+	{
+		Name: "release-leaving-cancelled", Action: Refuse,
+		When: "It is a cancellation, and a live document that it cites would stay live: the choice is `process_as_new`, or it " +
+			"cites several, and the operator has named none.",
+		applies: func(s *situation) bool { return s.leftUncancelled() != nil },
+		detail: func(s *situation, d *Decision) {
+			c := s.leftUncancelled()
+			d.Refusal = fmt.Sprintf("cancellation %s cites document %s (%s), which would stay live: use replace and name the one "+
+				"document to cancel, and ask the partner to cancel any other separately", s.Facts.Number, c.Facts.Number, c.ID)
 		},
 	},
 	{

@@ -91,6 +91,12 @@ func TestStoriesOfACorrectionAndItsOriginal(t *testing.T) {
 			invoice cancellation no=3 cites=2 date=2025-02-03 items=B:2:8; invoice no=2 -> hold; as-new 2
 			invoice replacement no=2 items=A:9:10 -> hold; replace 4 -> supersede 3`, "5"},
 		{"an order cites its original", `order no=PO-1; order replacement no=PO-2 +RFF+OP:PO-1 items=A:9:10 -> supersede 1`, "2"},
+		{"two replacements of an order cite its first number", `
+			order no=PO-1; order replacement no=PO-2 +RFF+OP:PO-1 items=A:9:10 -> supersede 1
+			order replacement no=PO-3 +RFF+OP:PO-1 items=A:8:10 -> supersede 2`, "3"},
+		{"a cancellation cites two orders", `
+			order no=PO-1; order no=PO-2; order cancellation no=PO-3 +RFF+OP:PO-1 +RFF+OP:PO-2 -> hold several-originals
+			replace 3 -> refuse; replace 3 original=1 -> supersede 1`, "2"},
 		{"a follow-up order for other items is replaced before it arrives", `
 			order no=PO-1; order replacement no=PO-2 +RFF+OP:PO-1 items=B:2:8 -> hold 1`, "1"},
 		{"a reissue follows the cancellation that cites it, in an envelope with a wrong year", `

@@ -61,7 +61,8 @@ func (m Message) ID() string {
 }
 
 // Find returns the latest messages about the subject, newest first. A retry of an interchange is not a message of its
-// own. A message that was only compared with one of the documents, and is a separate document, is left out.
+// own. A message that was only compared with one of the documents, and is a separate document, is left out. A repeat
+// counts also if it follows the held message within its payload.
 func Find(ctx context.Context, q pgrows.Querier, s Subject) ([]Message, error) {
 	// With "offset 0", each lateral subquery is one index lookup. A key's first payload is stored in its inbox row,
 	// and delivery IDs sort by time of arrival. The subselects hide the array lengths, so that PostgreSQL keeps the
@@ -114,7 +115,11 @@ func Find(ctx context.Context, q pgrows.Querier, s Subject) ([]Message, error) {
 			select first_at, delivery_id, payload_offset from payloads
 			where partner_id = m.partner_id and message_id = m.message_id and payload_sha256 = m.payload_sha256 offset 0) as v
 		where held.partner_id = $1 and held.message_id = $2 and held.payload_sha256 = $3
-			and (v.delivery_id, v.payload_offset) > (held.delivery_id, held.payload_offset)
+			and ((v.delivery_id, v.payload_offset) > (held.delivery_id, held.payload_offset)
+				or (m.partner_id, m.message_id, m.payload_sha256, m.action) = ($1, $2, $3, 'absorb') and exists (
+					select from decided d
+					where (d.partner_id, d.message_id, d.payload_sha256, d.action) = ($1, $2, $3, 'hold')
+						and d.number = m.number and d.message_index < m.message_index))
 		order by v.delivery_id desc, v.payload_offset desc, m.message_index desc limit (select $8::int)`,
 		s.Key.Partner, s.Key.ID, s.Variant[:], s.Originals, s.StoredKeys, s.numbers, SharedNumberRule, Limit,
 		s.classes, s.issuers, s.Test)
