@@ -80,6 +80,18 @@ func TestLaterMessageIsNamedAndEndsAPreviewOrProposal(t *testing.T) {
 	}
 }
 
+func TestReturnWithinTheHeldPayloadIsNamed(t *testing.T) {
+	forEachKind(t, func(t *testing.T, r trade) {
+		r.accepted(1, edition{"A", 40, 0})
+		if _, err := r.deliver("acme", "", r.kind.batch(2, 2, edition{"A", 42, 0}, edition{"A", 40, 0})); err != nil {
+			t.Fatal(err)
+		}
+		if got := r.since(r.alert()); got != "A original absorb" {
+			t.Errorf("the later messages are %q, want the return to the original", got)
+		}
+	})
+}
+
 func (r trade) checkWithdrawal(before []edition, heldUnder, quantity int, last edition, named, live string) {
 	r.requireApproval()
 	for i, e := range before {
