@@ -462,6 +462,16 @@ func TestSecondFormatThroughASecondPartner(t *testing.T) {
 			s.send(s.revise(first, replacement, 380))
 			s.expect(first, 1)
 		},
+		"a change follows the replacement by the second partner's copy of another change": func(s *story) {
+			first := s.issue(1, glnOnly)
+			first.document.order = ""
+			second := s.revise(first, original, 380)
+			s.send(first)
+			convert(s, second)
+			s.operate()
+			s.now = s.now.Add(3 * day)
+			s.send(s.revise(first, original, 42))
+		},
 		"an operator applies a correction to the other partner's copy": func(s *story) {
 			first := s.issue(1, glnOnly)
 			convert(s, first)

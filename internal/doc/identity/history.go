@@ -41,9 +41,14 @@ func PartnerHistory(f *Facts, posted, arriving []*Facts) History {
 	if h.Suppliers < ManySuppliers {
 		h.Suppliers = CountSuppliers(posted)
 	}
-	sameAccount := slices.DeleteFunc(all, func(other *Facts) bool { return !overlap(f.accounts, other.accounts) })
-	h.SharedAccount = CountSuppliers(sameAccount) >= ManySuppliers
+	h.SharedAccount = f.SharesAccountWithMany(all)
 	return h
+}
+
+// SharesAccountWithMany reports whether ManySuppliers among those of the documents ask for payment to an account of f.
+func (f *Facts) SharesAccountWithMany(documents []*Facts) bool {
+	otherAccount := func(other *Facts) bool { return !overlap(f.accounts, other.accounts) }
+	return CountSuppliers(slices.DeleteFunc(slices.Clone(documents), otherAccount)) >= ManySuppliers
 }
 
 // With adds what the live documents with the IssuerKey of each show about the suppliers of two documents.

@@ -133,7 +133,8 @@ func (p *pair) repeatedKeys(byGoods bool) []shipment.Key {
 		}
 		sameOrder = sameOrder && shipment.SameOrder(a, b)
 	}
-	if compareText(e.order, l.order) == agree && p.headerOrders() != agree && p.supplier.relation < likelySame {
+	isCommonOrder := compareText(e.order, l.order) == agree && (p.headerOrders() != agree || p.orderServesBoth())
+	if isCommonOrder && p.supplier.relation < likelySame {
 		sameOrder = false // many suppliers cite it
 	}
 	sharesOnlyNumber := len(keys) == 1 && keys[0] == shipment.KeyOf(shipment.Note, e.Number) &&

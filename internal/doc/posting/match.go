@@ -195,20 +195,22 @@ func (s *situation) matchSame(best Candidate) match {
 			identity.Reason{Code: "several-originals", Text: "Several live documents could be the original. " +
 				"A decision ends only one of them, so ask the partner to correct any other separately."})
 	default: // it would bring a void document back, which is safe only if nothing has taken its place
-		replacedElsewhere := best.Lineage.Ends[best.Lineage.Latest()].Superseded
 		tookPlace := func(c Candidate) bool {
 			return c.Live() && (c.Lineage == best.Lineage || c.likelyOneSupplier() || c.Result.SharesGoods ||
-				replacedElsewhere && c.Scope != identity.OwnPartner)
+				replacedElsewhere(best.Lineage) && c.Scope != identity.OwnPartner)
 		}
 		if live := first(s.related, tookPlace); live != nil {
 			return live.as(matchSuspect)
 		}
-		if !lineageIsLive && !replacedElsewhere {
+		if !lineageIsLive && !replacedElsewhere(best.Lineage) {
 			return best.as(matchLineage)
 		}
 	}
 	return best.as(matchSuspect)
 }
+
+// replacedElsewhere reports whether the last revision in a lineage was replaced by a document outside it.
+func replacedElsewhere(l *lineage.Lineage) bool { return l.Ends[l.Latest()].Superseded }
 
 // severalOriginals reports whether a correction fits another candidate as well as the best one.
 func (s *situation) severalOriginals() bool {

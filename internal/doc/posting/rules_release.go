@@ -192,6 +192,16 @@ var releaseRules = []Rule{
 		detail:  (*situation).endTarget,
 	},
 	{
+		Name: "release-beside-successor", Action: Refuse,
+		When: "The choice is `replace`, and the last revision was replaced by a document under another key, such as another " +
+			"partner's copy. The operator has named no original.",
+		applies: func(s *situation) bool { return replacedElsewhere(s.lineage) && !s.Operator.Held.Named },
+		detail: func(s *situation, d *Decision) {
+			d.Refusal = fmt.Sprintf("the earlier version of document %s has been replaced by another document, which would stay "+
+				"in force: name that document as the original, or use keep_original", s.Facts.Number)
+		},
+	},
+	{
 		Name: "release-after-void", Action: Reissue,
 		When:    "The choice is `replace`, and no revision is live.",
 		applies: func(s *situation) bool { return !s.hasTarget() },
@@ -206,11 +216,11 @@ func (o *Operator) shows(c Candidate) bool {
 	return o != nil && o.Held != nil && c.Lineage != nil && slices.Contains(c.Lineage.Documents, o.Held.Shown)
 }
 
-// namedAsOriginal reports whether the operator has named a document of the partner that seems to be from another supplier. The
-// sender may have corrected a party, which only a person can find out.
+// namedAsOriginal reports whether the operator has named a document that seems to be from another supplier. The sender may have
+// corrected a party, or name it differently in a second channel, which only a person can find out.
 func (s *situation) namedAsOriginal(c Candidate) bool {
 	named := s.Operator.releases() && s.Operator.Held.Named && s.Operator.Held.Shown == c.ID
-	return named && c.Scope == identity.OwnPartner && c.Result.Supplier != nil && c.Result.Supplier.Two
+	return named && c.Lineage != nil && c.Result.Supplier != nil && c.Result.Supplier.Two
 }
 
 // overtakenBy returns a version of the held message's document that the operator has not seen, and must see first.

@@ -324,7 +324,7 @@ func (m *matcher) loadWhole(ctx context.Context, s *pgtx.Tx) error {
 		if known, subject := m.withSameContent(x), x.subject(); known != nil && subject.AbsorbedBy(known) {
 			return nil
 		}
-		history, err := m.partnerHistory(ctx, s, x)
+		history, err := m.historyOf(ctx, s, x)
 		for _, c := range m.candidatesOf(x) {
 			scope, ok := scopeOf(m.Host, x.Owner, c.Partner)
 			if ok && c.rows <= maxComparedLines && m.withHeld(history, x, c).Compare(c.Facts, x.facts, scope).Verdict != identity.Different {

@@ -54,6 +54,23 @@ func newHistory() history {
 		partners: map[partnerAccounts]identity.History{}, counting: map[partnerSender]posting.Counting{}, heldFor: map[comparedPair]bool{}}
 }
 
+// historyOf returns the partnerHistory of a message. A billing provider's account may also show among the candidates of other
+// partners.
+func (m *matcher) historyOf(ctx context.Context, tx *pgtx.Tx, x *message) (identity.History, error) {
+	h, err := m.partnerHistory(ctx, tx, x)
+	if h.SharedAccount || len(x.facts.Accounts()) == 0 {
+		return h, err
+	}
+	live := []*identity.Facts{x.facts}
+	for _, c := range m.candidatesOf(x) {
+		if _, inOrganisation := scopeOf(m.Host, x.Owner, c.Partner); inOrganisation && c.WasLive && c.Facts.Test == x.facts.Test {
+			live = append(live, c.Facts)
+		}
+	}
+	h.SharedAccount = x.facts.SharesAccountWithMany(live)
+	return h, err
+}
+
 // partnerHistory returns what the partner's suppliers show about a message. It sends no statement unless one of the partner's
 // candidates has another issuer.
 func (m *matcher) partnerHistory(ctx context.Context, tx *pgtx.Tx, x *message) (h identity.History, err error) {

@@ -201,7 +201,7 @@ type compared struct {
 
 // compareAll compares x with each candidate of its organisation, oldest first.
 func (m *matcher) compareAll(ctx context.Context, tx *pgtx.Tx, x *message) (list []compared, err error) {
-	history, err := m.partnerHistory(ctx, tx, x)
+	history, err := m.historyOf(ctx, tx, x)
 	if err != nil {
 		return nil, err
 	}

@@ -143,6 +143,40 @@ func TestSupplierThatUsesTwoIdentitiesIsNotPaidTwice(t *testing.T) {
 	})
 }
 
+func TestProvidersAccountLinksNoSuppliersOfTwoPartners(t *testing.T) {
+	tell(t, func(class, format string) bool { return class == invoice && format != x12 }, map[string]func(*story){
+		"three suppliers use one number": func(s *story) {
+			s.send(s.issue(1, providerIBAN), s.issue(2, providerIBAN))
+			s.operate()
+			s.via = s.direct
+			third := s.issue(3, providerIBAN)
+			s.send(third)
+			s.expect(third, 0)
+		},
+	})
+}
+
+func TestCostCentreLinksNoAdvicesOfTwoPartners(t *testing.T) {
+	tell(t, func(class, _ string) bool { return class == despatch }, map[string]func(*story){
+		"two known suppliers use one number": func(s *story) {
+			later := s.issue(2, nameAndVAT)
+			s.introduce(later)
+			s.now = s.now.Add(day)
+			s.via = s.direct
+			earlier := s.issue(1, glnOnly)
+			s.introduce(earlier)
+			earlier.document.order, later.document.order = "CC-4130", "CC-4130"
+			s.send(earlier)
+			s.via = s.hub
+			other := s.issue(12, nameAndVAT)
+			other.party, other.document.number = later.party, "77"
+			later.line = line{gtin: "9520000001018", quantity: 84, price: 3}
+			s.send(other, later)
+			s.expect(later, 0)
+		},
+	})
+}
+
 func TestSomeDecisionLeadsToTheLastVersion(t *testing.T) {
 	tell(t, func(class, format string) bool { return class == invoice && format != ubl }, map[string]func(*story){
 		"a batch with three versions reuses a control reference": func(s *story) {
