@@ -177,6 +177,31 @@ func TestCostCentreLinksNoAdvicesOfTwoPartners(t *testing.T) {
 	})
 }
 
+func TestSharedNumberIsRememberedIfOneCounterIsFarAhead(t *testing.T) {
+	tell(t, func(class, format string) bool { return class == invoice && format == edifact }, map[string]func(*story){
+		"one decision is enough": func(s *story) {
+			services := func(index int, identity string, n int) *version {
+				v := s.issue(index, identity)
+				v.document.order, v.document.number = "", fmt.Sprint(n)
+				v.line = line{text: "Services", quantity: 1, price: 1000*index + n}
+				return v
+			}
+			s.via = s.direct
+			var ahead []*version
+			for n := range 60 {
+				ahead = append(ahead, services(1, glnOnly, 1+n))
+			}
+			s.deliver(s.wrap(ahead...))
+			s.via, s.format = s.hub, ubl
+			s.send(services(2, nameAndVAT, 1))
+			s.operate()
+			second := services(2, nameAndVAT, 2)
+			s.send(second)
+			s.expect(second, 0)
+		},
+	})
+}
+
 func TestSomeDecisionLeadsToTheLastVersion(t *testing.T) {
 	tell(t, func(class, format string) bool { return class == invoice && format != ubl }, map[string]func(*story){
 		"a batch with three versions reuses a control reference": func(s *story) {

@@ -57,7 +57,8 @@ func (s *situation) mayBeUnnamedVersion(c Candidate) bool {
 	// An orphan that began a lineage still lacks its original after a further correction has ended it.
 	beganLineage := c.Orphan && c.Lineage != nil && c.Lineage.Documents[0] == c.ID
 	awaitsOriginal := (c.Orphan || correctedInvoice) && c.inForce() || beganLineage
-	return s.Facts.IsCorrection() && s.staysLive(c) || awaitsOriginal || c.Result.OnLine
+	citedOnLine := c.Result.OnLine && (c.Scope == identity.OwnPartner || c.oneSupplier())
+	return s.Facts.IsCorrection() && s.staysLive(c) || awaitsOriginal || citedOnLine
 }
 
 // successor returns a correction that arrived before the message, and cites it as its original.

@@ -23,6 +23,7 @@ const (
 	sampledIssuers      = documents.UnlinkedSample // of a partner
 	sampledArrivals     = 1000                     // the messages of an interchange that are searched for further issuers
 	documentsPerIssuer  = 50
+	sampledNumbers      = 10 // of an issuer; see queueNamesakes
 	sampledInterchanges = 50
 )
 
@@ -34,7 +35,8 @@ type history struct {
 	issuers  map[string][]*identity.Facts       // by partner: a document of each
 	arriving map[*Interchange][]*identity.Facts // a message of each issuer
 	latest   map[issuerRef][]*documents.Candidate
-	live     map[issuerRef][]*identity.Facts // the summaries of the live ones among latest
+	live     map[issuerRef][]*identity.Facts    // the summaries of the live ones among latest
+	shared   map[[2]issuerRef][]*identity.Facts // see queueNamesakes
 	partners map[partnerAccounts]identity.History
 	counting map[partnerSender]posting.Counting
 	heldFor  map[comparedPair]bool // see queueHeldVersions
@@ -51,6 +53,7 @@ type partnerSender struct{ partner, sender string }
 func newHistory() history {
 	return history{issuers: map[string][]*identity.Facts{}, arriving: map[*Interchange][]*identity.Facts{},
 		latest: map[issuerRef][]*documents.Candidate{}, live: map[issuerRef][]*identity.Facts{},
+		shared:   map[[2]issuerRef][]*identity.Facts{},
 		partners: map[partnerAccounts]identity.History{}, counting: map[partnerSender]posting.Counting{}, heldFor: map[comparedPair]bool{}}
 }
 
@@ -161,13 +164,50 @@ func (m *matcher) resolveSuspects(ctx context.Context, tx *pgtx.Tx, x *message, 
 			return wrap("look up the documents of a supplier", err)
 		}
 	}
-	for i, c := range list {
+	compareAgain := func(c *compared) {
+		other := issuerRef{c.Partner, c.Facts.IssuerKey}
+		ofEarlier := slices.Concat(m.history.live[other], m.history.shared[[2]issuerRef{other, own}])
+		c.result = m.withHeld(h, x, c.candidate).With(c.Facts, x.facts, ofEarlier, m.history.live[own]).Compare(c.Facts, x.facts, c.scope)
+	}
+	var unresolved []*compared
+	for i := range list {
+		c := &list[i]
 		if c.result.AsksHistory() {
-			ofEarlier := m.history.live[issuerRef{c.Partner, c.Facts.IssuerKey}]
-			list[i].result = m.withHeld(h, x, c.candidate).With(c.Facts, x.facts, ofEarlier, m.history.live[own]).Compare(c.Facts, x.facts, c.scope)
+			compareAgain(c)
+		}
+		if c.result.AsksHistory() && m.queueNamesakes(tx, issuerRef{c.Partner, c.Facts.IssuerKey}, own) {
+			unresolved = append(unresolved, c)
 		}
 	}
+	if len(unresolved) == 0 {
+		return nil
+	}
+	if err := tx.Flush(ctx); err != nil {
+		return wrap("look up the numbers that two suppliers share", err)
+	}
+	for _, c := range unresolved {
+		compareAgain(c)
+	}
 	return nil
+}
+
+// queueNamesakes queues a lookup of the other issuer's documents with the latest numbers of an issuer, and reports whether it
+// did. If the counter of the other is far ahead, those are not among its latest documents.
+func (m *matcher) queueNamesakes(tx *pgtx.Tx, other, own issuerRef) bool {
+	key := [2]issuerRef{other, own}
+	latest := m.history.live[own]
+	if _, asked := m.history.shared[key]; asked || len(latest) == 0 || len(m.history.latest[other]) < documentsPerIssuer {
+		return false
+	}
+	m.history.shared[key] = nil
+	var numbers []string
+	for _, f := range latest[:min(len(latest), sampledNumbers)] {
+		numbers = append(numbers, f.Number)
+	}
+	documents.QueueOfIssuerByNumber(tx.Batch, other.partner, other.key, numbers, func(d *documents.Candidate) {
+		m.history.shared[key] = append(m.history.shared[key], newCandidate(m.Host, d).Facts)
+	})
+	return true
 }
 
 // queueHeldVersions finds the documents for which versions of a message were held, if its candidates have other issuers.

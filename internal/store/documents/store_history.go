@@ -3,6 +3,8 @@ package documents
 import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+
+	"github.com/edigw/edigw/internal/postgres/pgrows"
 )
 
 // This file reads a partner's history from its stored documents. Nothing else is stored for it, so it covers the documents of
@@ -41,6 +43,16 @@ func QueueIssuers(b *pgx.Batch, partner string, limit int, found func(*Candidate
 // QueueOfIssuer queues a lookup of a partner's latest documents with an issuer key, live or not.
 func QueueOfIssuer(b *pgx.Batch, partner, key string, limit int, found func(*Candidate)) {
 	queueCandidatesOf(b, found, `select 0, `+candidateColumns+` from document where `+latestOfIssuer, partner, key, limit)
+}
+
+// QueueOfIssuerByNumber queues a lookup of one live document of a partner and an issuer key for each of some exact numbers.
+func QueueOfIssuerByNumber(b *pgx.Batch, partner, key string, numbers []string, found func(*Candidate)) {
+	queueCandidatesOf(b, found, `
+		select 0, d.* from unnest((select $3::text[])) as k (wanted)
+		cross join lateral (
+			select `+candidateColumns+` from document
+			where partner_id = $1 and `+issuerKey+` || '' = left($2, 100) and superseded_by is null and cancelled_by is null
+				and `+pgrows.Seek("number", "k.wanted")+` limit 1) as d`, partner, key, numbers)
 }
 
 // Listed is a live document, with the few values that are cheap to read for many.
