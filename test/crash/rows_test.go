@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/edigw/edigw/internal/inbound/missing"
 	"github.com/edigw/edigw/internal/retention/inventory"
 )
 
@@ -60,6 +61,9 @@ func (p partner) rows(t testing.TB, pool *pgxpool.Pool) map[string]int {
 		}
 		if table == "outbox" { // payment events follow in the background
 			count += ` and type not like 'payment.%'`
+		}
+		if table == "missing" { // a background job copies the committed rejections and refusals from the journal
+			count += fmt.Sprintf(` and kind not in ('%s', '%s')`, missing.Rejection, missing.Refusal)
 		}
 		counts = append(counts, count)
 	}
