@@ -19,6 +19,9 @@ type History struct {
 	SideBySide    bool // the two suppliers have live documents with an equal number
 	EqualBefore   bool // an operator has posted two of those, although their dates and totals were equal
 	OwnNumbers    int  // how many other numbers both have used, on different dates and for different orders
+
+	// NumberReturned is set if a document of a later year with the earlier one's number was held for it, or is no longer live.
+	NumberReturned bool
 }
 
 // ManySuppliers is the count from which suppliers cannot be one supplier before and after a correction.

@@ -298,7 +298,21 @@ func (p *pair) corrects() bool {
 	case date != "" && e.Date != "" && !e.refersBack():
 		return date == e.Date || yearOf(date) == yearOf(e.Date) && p.near()
 	}
-	return p.near()
+	return p.near() && !p.mayCorrectNamesake()
+}
+
+// mayCorrectNamesake reports whether a correction that cites no date may be for a document of the new year with the same number.
+// A supplier that restarts its counter can have one within days, which may be held, cancelled or still on its way.
+func (p *pair) mayCorrectNamesake() bool {
+	if !InLaterYear(p.e, p.l) || p.references() == agree {
+		return false
+	}
+	return p.history.NumberReturned || p.items() == differ && p.totals() != agree
+}
+
+// InLaterYear reports whether a document was issued in a later year than an earlier document.
+func InLaterYear(earlier, later *Facts) bool {
+	return earlier.Date != "" && yearOf(earlier.Date) < yearOf(later.Date)
 }
 
 // contradictsOriginal reports whether a correction seems to be about another document with the same number, such as

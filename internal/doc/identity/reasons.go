@@ -77,6 +77,8 @@ func (p *pair) doubts(changes []compare.Change) (list []Reason) {
 	}
 	add(p.supplier.indirect && l.Corrects(), "supplier-missing", "Neither document names its %s.", l.issuerWord())
 	add(l.Corrects() && p.contradictsOriginal(), "other-goods", "This correction seems to be about other goods than the earlier document.")
+	add(l.Corrects() && l.citedDate(e.Number) == "" && p.mayCorrectNamesake(), "other-year",
+		"The earlier document is from another year, and the %s may have used its number again. Ask the partner which document is meant.", l.issuerWord())
 	add(!l.Numbered(), "unmapped", "Its type is not mapped, so only its control reference or its values link it to the earlier "+
 		"message. If the partner sends that reference always or daily, choose process_as_new; the next then needs no review.")
 	add(p.completes(), "summary", "The earlier document has no lines, and this one has.")

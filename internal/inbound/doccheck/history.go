@@ -210,12 +210,13 @@ func (m *matcher) queueNamesakes(tx *pgtx.Tx, other, own issuerRef) bool {
 	return true
 }
 
-// queueHeldVersions finds the documents for which versions of a message were held, if its candidates have other issuers.
+// queueHeldVersions finds the documents for which versions of a message were held, if its candidates have other issuers, or
+// if it may correct one of an earlier year.
 func (m *matcher) queueHeldVersions(b *pgx.Batch) error {
 	var asking []*message
 	err := m.eachMessage(func(x *message) error {
-		otherIssuer := func(c *candidate) bool { return x.facts.MayHaveOtherIssuer(c.Facts) }
-		if m.narrowed[x.group] == nil && slices.ContainsFunc(m.candidates[x.group], otherIssuer) { // see widenGroups
+		matters := func(c *candidate) bool { return x.facts.MayHaveOtherIssuer(c.Facts) || x.correctsAcrossYears(c) }
+		if m.narrowed[x.group] == nil && slices.ContainsFunc(m.candidates[x.group], matters) { // see widenGroups
 			asking = append(asking, x)
 		}
 		return nil
@@ -256,11 +257,20 @@ func queueHeldFor(b *pgx.Batch, messages []*message, found func(x *message, orig
 	})
 }
 
-// withHeld adds whether a version of x was held for c or for another revision of c.
+// withHeld adds whether a version of x was held for c or for another revision of c, and whether the number of c has returned.
 func (m *matcher) withHeld(h identity.History, x *message, c *candidate) identity.History {
 	heldFor := func(id uuid.UUID) bool { return m.history.heldFor[comparedPair{x.ref, id}] }
 	h.HeldBefore = heldFor(c.ID) || c.Lineage != nil && slices.ContainsFunc(c.Lineage.Documents, heldFor)
+	isVoidNamesake := func(other *candidate) bool {
+		separate := !other.foreign && other.Lineage != c.Lineage && other.Facts.Class == c.Facts.Class
+		return separate && !other.Live() && identity.InLaterYear(c.Facts, other.Facts) && !c.Facts.MayHaveOtherIssuer(other.Facts)
+	}
+	h.NumberReturned = x.correctsAcrossYears(c) && (h.HeldBefore || slices.ContainsFunc(m.candidatesOf(x), isVoidNamesake))
 	return h
+}
+
+func (x *message) correctsAcrossYears(c *candidate) bool {
+	return x.revises() && c.Live() && identity.InLaterYear(c.Facts, x.facts)
 }
 
 // repeatsVoid reports whether the message has the content of a document in known that is no longer in force.
