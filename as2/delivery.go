@@ -17,6 +17,7 @@ import (
 	"github.com/edigw/edigw/internal/protocol/cms"
 	"github.com/edigw/edigw/internal/protocol/httpbody"
 	"github.com/edigw/edigw/internal/protocol/proxy"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -38,7 +39,7 @@ func (h *Handler) deliver(r *http.Request, client proxy.Client, o *opened) (err 
 	o.elsewhere(d)
 	if f := o.fault; f != nil {
 		d.Filename = outerEntity(r.Header, nil).Filename()
-		d.Evidence = []gateway.Exhibit{gateway.AsRequest(httpbody.ReadingHeader(r.Header), d.Payload)}
+		d.Evidence = []journal.Exhibit{gateway.AsRequest(httpbody.ReadingHeader(r.Header), d.Payload)}
 		d.Diagnosis = o.diagnosis()
 		d.Fault = &gateway.Rejection{Answer: gateway.ToldFaulty, Reason: f.Reason, Detail: f.Detail}
 		switch f.Reason {
@@ -172,22 +173,22 @@ func setPayload(d *gateway.Delivery, parts []Part) {
 
 // evidence returns the signed entity and the certificate that verified it. For an unsigned message it returns the
 // non-EDI attachments.
-func (o *opened) evidence() (list []gateway.Exhibit) {
+func (o *opened) evidence() (list []journal.Exhibit) {
 	if o.m.Signed {
-		x := gateway.Exhibit{Name: "signed-entity.eml", MediaType: "multipart/signed"}
+		x := journal.Exhibit{Name: "signed-entity.eml", MediaType: "multipart/signed"}
 		switch {
 		case o.m.Opaque:
-			x = gateway.Exhibit{Name: "signed-data.p7m", MediaType: "application/pkcs7-mime"}
+			x = journal.Exhibit{Name: "signed-data.p7m", MediaType: "application/pkcs7-mime"}
 		case o.m.Detached != nil:
-			x = gateway.Exhibit{Name: "signed-content", MediaType: "application/octet-stream"}
-			list = append(list, gateway.Exhibit{Name: "signature.p7s", MediaType: "application/pkcs7-signature", Body: edi.Bytes(o.m.Detached)})
+			x = journal.Exhibit{Name: "signed-content", MediaType: "application/octet-stream"}
+			list = append(list, journal.Exhibit{Name: "signature.p7s", MediaType: "application/pkcs7-signature", Body: edi.Bytes(o.m.Detached)})
 		}
 		x.Body, x.Stretches = without(o.m.Header, o.m.Entity, o.delivery.Payload)
-		return append(list, x, gateway.Exhibit{Name: "certificate.pem", MediaType: "application/x-pem-file", Body: edi.Bytes(certificatePEM(o.m))})
+		return append(list, x, journal.Exhibit{Name: "certificate.pem", MediaType: "application/x-pem-file", Body: edi.Bytes(certificatePEM(o.m))})
 	}
 	for i, p := range o.m.Parts {
 		if !p.EDI && len(o.m.Parts) > 1 {
-			list = append(list, gateway.Exhibit{Name: fmt.Sprintf("part-%d-%s", i+1, p.Filename), MediaType: p.Type, Body: edi.Bytes(p.Body)})
+			list = append(list, journal.Exhibit{Name: fmt.Sprintf("part-%d-%s", i+1, p.Filename), MediaType: p.Type, Body: edi.Bytes(p.Body)})
 		}
 	}
 	return list

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Causes that are more specific than a Reason.
@@ -26,11 +26,11 @@ func (f *Fault) because(cause string) *Fault {
 }
 
 // diagnose finds the actual cause of f, which the MDN may hide behind decryption-failed.
-func (o *opening) diagnose(f *Fault) *gateway.Diagnosis {
+func (o *opening) diagnose(f *Fault) *journal.Diagnosis {
 	for inner := faultOf(f.Cause); inner != nil; inner = faultOf(f.Cause) {
 		f = inner
 	}
-	d := &gateway.Diagnosis{Cause: cmp.Or(f.cause, f.Reason), Detail: f.Detail}
+	d := &journal.Diagnosis{Cause: cmp.Or(f.cause, f.Reason), Detail: f.Detail}
 	if o.signature != nil {
 		d.Signer = o.signature.Signer()
 	}
@@ -57,11 +57,11 @@ func (o *opening) diagnose(f *Fault) *gateway.Diagnosis {
 
 // diagnosis returns the AS2 names of a failed request, with the actual cause if the message was faulty. It returns nil
 // if the request has no names.
-func (o *opened) diagnosis() *gateway.Diagnosis {
+func (o *opened) diagnosis() *journal.Diagnosis {
 	if o.from.Plain == "" {
 		return nil
 	}
-	var d gateway.Diagnosis
+	var d journal.Diagnosis
 	if f := o.fault; f != nil && f.diagnosis != nil {
 		d = *f.diagnosis
 	} else if f != nil {

@@ -11,14 +11,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/protocol/mimeentity"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/cmstest"
 	"github.com/edigw/edigw/partners"
 )
 
 // whole puts an exhibit together with the payload's bytes that stand in it.
-func whole(t *testing.T, x gateway.Exhibit, payload string) []byte {
+func whole(t *testing.T, x journal.Exhibit, payload string) []byte {
 	t.Helper()
 	rest, err := io.ReadAll(x.Body.Reader(0, x.Body.Size()))
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Fault describes why a message was rejected. It is reported to the partner in the MDN.
@@ -17,7 +18,7 @@ type Fault struct {
 
 	structural bool               // could be the result of a failed decryption
 	cause      string             // for operators, if it is more specific than Reason
-	diagnosis  *gateway.Diagnosis // set by Opener.Open
+	diagnosis  *journal.Diagnosis // set by Opener.Open
 }
 
 // Error implements error. The text includes Cause, so it must not be sent to the partner.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/protocol/cms"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // product is the Reporting-UA name (RFC 8098 §3.2.1).
@@ -41,7 +42,7 @@ func (m MDN) Render(s *cms.Signature) (gateway.Rendered, error) {
 		}
 	}
 	sum := sha256.Sum256(c.Body)
-	return gateway.Rendered{Status: http.StatusOK, ContentType: c.ContentType, Body: c.Body, Fields: gateway.Fields{
+	return gateway.Rendered{Status: http.StatusOK, ContentType: c.ContentType, Body: c.Body, Fields: journal.Fields{
 		{Name: "AS2-Version", Value: version},
 		{Name: "AS2-From", Value: m.To.Raw}, // RFC 4130 §6.2: in the sender's own style
 		{Name: "AS2-To", Value: m.From.Raw},

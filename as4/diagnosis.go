@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/as4/wssec"
-	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -47,11 +47,11 @@ func verifyHeader(p *partners.Partner, env *wssec.Envelope, now time.Time) error
 
 // diagnosis returns the party IDs of a failed request and the actual cause of err. It returns nil if the request names
 // no sender.
-func (o *opened) diagnosis(err error) *gateway.Diagnosis {
+func (o *opened) diagnosis(err error) *journal.Diagnosis {
 	if o.from.ID == "" {
 		return nil
 	}
-	d := &gateway.Diagnosis{From: partyText(o.from), To: partyText(o.to)}
+	d := &journal.Diagnosis{From: partyText(o.from), To: partyText(o.to)}
 	e, ok := errors.AsType[*Error](err)
 	if !ok {
 		return d

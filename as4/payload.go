@@ -24,7 +24,7 @@ type content struct {
 	names    []string // the file name of each part
 	charsets []string // the CharacterSet of each part
 	sha256   [32]byte
-	evidence []gateway.Exhibit
+	evidence []journal.Exhibit
 	unread   []unwrap.File      // the omitted parts that could be documents
 	owned    []*gateway.Spooled // spooled copies other than the attachments as received
 }
@@ -56,7 +56,7 @@ func (c *content) close() {
 // unpack decompresses the attachments and computes the delivery's digest. The digest includes the service, action and
 // parties, so that changing any of them is a drift. A single plain attachment is not copied.
 func (h *Handler) unpack(p *partners.Partner, u *UserMessage, attachments []*attachment, parts []wssec.Part, soap []byte) (*content, error) {
-	c := &content{evidence: []gateway.Exhibit{{Name: "envelope.xml", MediaType: soapType, Body: edi.Bytes(soap)}}}
+	c := &content{evidence: []journal.Exhibit{{Name: "envelope.xml", MediaType: soapType, Body: edi.Bytes(soap)}}}
 	limits := h.Limits.withDefaults()
 	var sums [][32]byte
 	if len(parts) == 1 && u.Parts[0].CompressionType == "" && !parts[0].Encrypted && !parts[0].Canonical {
@@ -108,7 +108,7 @@ func spooledOf(list []*attachment) (held []*gateway.Spooled) {
 func (h *Handler) collectEvidence(p *partners.Partner, c *content, u *UserMessage, attachments []*attachment, parts []wssec.Part) error {
 	for i := range parts {
 		at := c.part(i)
-		x := gateway.Exhibit{Name: fmt.Sprintf("part-%d", i+1), MediaType: parts[i].MimeType}
+		x := journal.Exhibit{Name: fmt.Sprintf("part-%d", i+1), MediaType: parts[i].MimeType}
 		switch {
 		case u.Parts[i].CompressionType == "":
 			x.Body, x.Stretches = edi.Bytes(nil), []journal.Stretch{{Offset: at.From, Length: at.To - at.From}}

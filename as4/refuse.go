@@ -11,6 +11,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/protocol/httpbody"
 	"github.com/edigw/edigw/internal/protocol/proxy"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // reasonOf returns the reason, from a fixed set, and the error to log for err.
@@ -110,7 +111,7 @@ func (h *Handler) quarantine(ctx context.Context, o *opened, client proxy.Client
 		Diagnosis: o.diagnosis(refused)}
 	if len(o.request.kept) > 0 && o.request.ended {
 		d.Payload, d.SHA256 = edi.Bytes(o.request.kept), sha256.Sum256(o.request.kept)
-		d.Evidence = []gateway.Exhibit{gateway.AsRequest(httpbody.ReadingHeader(o.request.header), d.Payload)}
+		d.Evidence = []journal.Exhibit{gateway.AsRequest(httpbody.ReadingHeader(o.request.header), d.Payload)}
 	}
 	var theirs *gateway.Rejection
 	if _, err := h.Receive(context.WithoutCancel(ctx), d); err != nil && !errors.As(err, &theirs) {

@@ -45,11 +45,11 @@ func (in *deliveryState) keepLayout(received *Delivery) error {
 	if in.isDecoded() {
 		in.layout.DecodedEnds = append([]int64{in.textStart}, in.Parts...)
 	}
-	if slices.ContainsFunc(in.Evidence, func(x Exhibit) bool { return x.Name == PartEndsExhibit }) { // it is received again
+	if slices.ContainsFunc(in.Evidence, func(x journal.Exhibit) bool { return x.Name == PartEndsExhibit }) { // it is received again
 		return nil
 	}
 	text, err := json.Marshal(in.layout)
-	in.Evidence = append(slices.Clip(in.Evidence), Exhibit{Name: PartEndsExhibit, MediaType: "application/json", Body: edi.Bytes(text)})
+	in.Evidence = append(slices.Clip(in.Evidence), journal.Exhibit{Name: PartEndsExhibit, MediaType: "application/json", Body: edi.Bytes(text)})
 	return err
 }
 

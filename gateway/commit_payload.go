@@ -12,17 +12,13 @@ import (
 	"github.com/edigw/edigw/partners"
 )
 
-// Exhibit is a piece of evidence, such as a signed MIME entity, that shows who sent a delivery. Its Stretches refer to
-// ranges of the payload, so that those bytes are not buffered or stored twice.
-type Exhibit = journal.Exhibit
-
 // RequestExhibit is the name of the exhibit that holds a request that could not be verified or decoded.
 const RequestExhibit = "request.eml"
 
 // AsRequest returns the evidence for a Delivery whose Fault is set. The evidence is the request header followed by the
 // payload. The header is included because the payload cannot be interpreted without it.
-func AsRequest(header []byte, payload *edi.Payload) Exhibit {
-	return Exhibit{Name: RequestExhibit, MediaType: "message/rfc822", Body: edi.Bytes(header),
+func AsRequest(header []byte, payload *edi.Payload) journal.Exhibit {
+	return journal.Exhibit{Name: RequestExhibit, MediaType: "message/rfc822", Body: edi.Bytes(header),
 		Stretches: []journal.Stretch{{At: int64(len(header)), Offset: 0, Length: payload.Size()}}}
 }
 

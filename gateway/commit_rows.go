@@ -149,7 +149,7 @@ func (pl *plan) journalRows(r *Receipt) (rows []*journal.Delivery) {
 			d.Detail = pl.soleSenderTag()
 		}
 		if res.answer == ToldSenderNotAllowed { // the status of an AS2 or AS4 response does not show the cause
-			d.Diagnosis = &Diagnosis{Cause: CauseSenderNotAllowed, Detail: d.Detail}
+			d.Diagnosis = &journal.Diagnosis{Cause: CauseSenderNotAllowed, Detail: d.Detail}
 		}
 		if v := res.variant; v != nil && len(pl.payloads) > 0 && v.DeliveryID == in.id && v.Payload.ID != uuid.Nil {
 			d.Payload, d.PayloadIn = &v.Payload.ID, &v.Payload.Month

@@ -68,14 +68,14 @@ type Delivery struct {
 	// refused and recorded in the journal, and no key is stored.
 	Fault *Rejection
 	// Diagnosis is the actual cause of Fault, which the response may conceal. It is stored in the journal.
-	Diagnosis *Diagnosis
+	Diagnosis *journal.Diagnosis
 	// Refusal returns the HTTP status that the transport sends for a Rejection, so that the status can be recorded in
 	// the journal. If Refusal is nil, the status that the plain HTTP transport would send is recorded.
 	Refusal func(*Rejection) int
 
 	// Evidence proves who sent the delivery. It is stored with the payload and has the same retention period. If Fault
 	// is set, build the evidence with AsRequest.
-	Evidence []Exhibit
+	Evidence []journal.Exhibit
 
 	// Render encodes the response. It is called before the commit, so that the exact bytes are stored.
 	Render func(*Receipt) (Rendered, error)
@@ -112,12 +112,9 @@ type Delivery struct {
 type Rendered struct {
 	Status      int
 	ContentType string
-	Fields      Fields // other header fields
+	Fields      journal.Fields // other header fields
 	Body        []byte
 }
-
-// Fields is an ordered list of response header fields.
-type Fields = journal.Fields
 
 // Receipt is the committed result of one delivery.
 type Receipt struct {

@@ -7,9 +7,6 @@ import (
 	"github.com/edigw/edigw/internal/store/journal"
 )
 
-// Diagnosis is the actual cause of a failure. It is shown to operators and never sent to the partner.
-type Diagnosis = journal.Diagnosis
-
 // CauseSenderNotAllowed is the cause recorded for an interchange whose sender address the partner may not use.
 const CauseSenderNotAllowed = "sender-not-allowed"
 
@@ -23,12 +20,12 @@ const (
 // noteFailure records why a message of p could not be processed. The first cause is kept.
 func (p *part) noteFailure(cause string, message int, err error) {
 	if p.failure == nil {
-		p.failure = &Diagnosis{Cause: cause, Detail: "message " + p.ic.Messages[message].Reference + ": " + firstLine(err)}
+		p.failure = &journal.Diagnosis{Cause: cause, Detail: "message " + p.ic.Messages[message].Reference + ": " + firstLine(err)}
 	}
 }
 
 // deadCause returns the cause of v's dead messages if they failed while p was processed, and nil otherwise.
-func (p *part) deadCause(v *dedup.Variant) *Diagnosis {
+func (p *part) deadCause(v *dedup.Variant) *journal.Diagnosis {
 	if p == nil || p.failure == nil || v == nil || countDead(v) == 0 {
 		return nil
 	}
@@ -36,7 +33,7 @@ func (p *part) deadCause(v *dedup.Variant) *Diagnosis {
 }
 
 // failureCause returns the first failure noted for the task's interchange, or nil.
-func (x *reprocessing) failureCause() *Diagnosis {
+func (x *reprocessing) failureCause() *journal.Diagnosis {
 	if len(x.in.parts) == 0 {
 		return nil
 	}
@@ -44,6 +41,6 @@ func (x *reprocessing) failureCause() *Diagnosis {
 }
 
 // diagnosis returns the cause of a failed attempt. failure is used if no single message caused it.
-func (x *deferredJob) diagnosis(failure string) *Diagnosis {
-	return cmp.Or(x.failureCause(), &Diagnosis{Cause: causeProcessing, Detail: failure})
+func (x *deferredJob) diagnosis(failure string) *journal.Diagnosis {
+	return cmp.Or(x.failureCause(), &journal.Diagnosis{Cause: causeProcessing, Detail: failure})
 }

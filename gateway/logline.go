@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/platform/tracing"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Line describes a completed delivery for the log and the metrics. It must not contain payloads or secrets.
@@ -32,8 +33,8 @@ type Line struct {
 	Err     error    // a *Rejection, a *Paused, ErrBusy, ErrCrowded or an internal error
 	Lost    error    // error writing the response
 
-	Diagnosis *Diagnosis       // of a failed request that names its sender; otherwise nil
-	Request   refusals.Request // of a failed request; not logged
+	Diagnosis *journal.Diagnosis // of a failed request that names its sender; otherwise nil
+	Request   refusals.Request   // of a failed request; not logged
 }
 
 // maxLoggedKeys bounds the keys and rules listed in a log line.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/edigw/edigw/internal/inbound/refusals"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // TurnedAway counts the requests that this process refused for one particular reason and for which it issued no
@@ -20,7 +21,7 @@ type TurnedAway struct {
 	Last      time.Time `json:"last_at"`
 	Remote    string    `json:"remote"` // client address of the latest request
 
-	Diagnosis *Diagnosis `json:"-"` // of the latest request; may be nil
+	Diagnosis *journal.Diagnosis `json:"-"` // of the latest request; may be nil
 }
 
 // internalError is the reason of a request that failed in the gateway and that the sender must retry.
@@ -68,8 +69,8 @@ func (m *Metrics) store(l *Line, reason string, now time.Time) {
 }
 
 // diagnosis returns a bounded diagnosis of a request that failed for reason.
-func (l *Line) diagnosis(reason string) *Diagnosis {
-	var d Diagnosis
+func (l *Line) diagnosis(reason string) *journal.Diagnosis {
+	var d journal.Diagnosis
 	if l.Diagnosis != nil {
 		d = *l.Diagnosis
 	}

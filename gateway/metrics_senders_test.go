@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/edigw/edigw/internal/inbound/refusals"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 func TestUnknownSendersAreBounded(t *testing.T) {
@@ -20,7 +21,7 @@ func TestUnknownSendersAreBounded(t *testing.T) {
 	}
 	refuse := func(remote, from string) {
 		m.Count(&Line{Transport: "as2", Partner: UnknownPartner, Remote: remote, Reason: "unknown-trading-partner",
-			Diagnosis: &Diagnosis{From: from, To: "NORTH"}, Request: refusals.Request{HasContent: true}}, time.Now())
+			Diagnosis: &journal.Diagnosis{From: from, To: "NORTH"}, Request: refusals.Request{HasContent: true}}, time.Now())
 	}
 	refuse("192.0.2.1", "ACNE")
 	refuse("192.0.2.1", "ACNE")

@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/dedup"
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/internal/format/unwrap"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // Files returns the outcome of each part of an email and of each file in a container. Documents have the outcome
@@ -98,7 +99,7 @@ func (r *result) fileOutcome() (outcome, detail string) {
 }
 
 // exhibits returns the evidence of the delivery, with the outcomes of its files.
-func (pl *plan) exhibits() ([]Exhibit, error) {
+func (pl *plan) exhibits() ([]journal.Exhibit, error) {
 	if pl.in.mode.isRecorded() {
 		return pl.in.recordedEvidence, nil
 	}
@@ -106,5 +107,5 @@ func (pl *plan) exhibits() ([]Exhibit, error) {
 		return pl.in.Evidence, nil
 	}
 	list, err := json.Marshal(pl.files)
-	return append(slices.Clip(pl.in.Evidence), Exhibit{Name: unwrap.FilesExhibit, MediaType: "application/json", Body: edi.Bytes(list)}), err
+	return append(slices.Clip(pl.in.Evidence), journal.Exhibit{Name: unwrap.FilesExhibit, MediaType: "application/json", Body: edi.Bytes(list)}), err
 }

@@ -33,10 +33,10 @@ func (in *deliveryState) attachPDFs(received *edi.Payload) error {
 		}
 		p.notes = append(p.notes, &edi.Error{Code: codeDecoded, Severity: edi.SeverityNote,
 			Text: fmt.Sprintf("the invoice is the attachment %q of a PDF; locations and the interchange digest refer to that XML", source.File)})
-		x := Exhibit{Name: pdfExhibitPrefix(p.ic.PayloadSHA256) + hexOf(source.SHA256) + ".pdf", MediaType: "application/pdf",
+		x := journal.Exhibit{Name: pdfExhibitPrefix(p.ic.PayloadSHA256) + hexOf(source.SHA256) + ".pdf", MediaType: "application/pdf",
 			Body: edi.Bytes(nil)}
 		switch {
-		case slices.ContainsFunc(in.Evidence, func(other Exhibit) bool { return other.Name == x.Name }):
+		case slices.ContainsFunc(in.Evidence, func(other journal.Exhibit) bool { return other.Name == x.Name }):
 			continue
 		case source.Payload == received:
 			x.Stretches = []journal.Stretch{{Offset: source.Offset, Length: source.Length}}

@@ -51,7 +51,7 @@ func (g *Gateway) ReceiveRecorded(ctx context.Context, past *recorded.Delivery, 
 		MaxBody: maxBody, Received: past.At, Filename: past.Filename, Signer: past.Signer, AS4: past.AS4,
 		Charsets: []string{past.Charset}, Recorded: past}
 	for i, x := range past.Evidence {
-		d.Evidence = append(d.Evidence, Exhibit{Name: x.Name, MediaType: x.MediaType, Body: files[i+1].Payload})
+		d.Evidence = append(d.Evidence, journal.Exhibit{Name: x.Name, MediaType: x.MediaType, Body: files[i+1].Payload})
 	}
 	if err := d.restoreLayout(); err != nil {
 		return err

@@ -72,7 +72,7 @@ type deliveryState struct {
 	layout          partLayout
 	fileDigests     [][32]byte // of the payload as received and as decoded; see digestFiles
 
-	recordedEvidence []Exhibit // of a recorded delivery, which already includes the exhibits that the gateway adds
+	recordedEvidence []journal.Exhibit // of a recorded delivery, which already includes the exhibits that the gateway adds
 }
 
 // part is one interchange of a delivery, or a range of bytes that should have been one.
@@ -119,7 +119,7 @@ type part struct {
 
 	keepRejected bool // see mapping.Reading.KeepRejected
 
-	failure *Diagnosis // why the first dead message failed
+	failure *journal.Diagnosis // why the first dead message failed
 
 	noAcknowledgement *edi.Error // why the functional acknowledgement that is due cannot be written
 

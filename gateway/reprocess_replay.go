@@ -33,8 +33,8 @@ type Replayed struct {
 	Notices   int    `json:"notices"`           // queued for the partner
 	Dry       bool   `json:"dry_run,omitempty"` // nothing was changed
 
-	Diagnosis *Diagnosis `json:"-"` // why messages are still dead after a replay
-	Arrived   time.Time  `json:"-"` // when the partner delivered the payload
+	Diagnosis *journal.Diagnosis `json:"-"` // why messages are still dead after a replay
+	Arrived   time.Time          `json:"-"` // when the partner delivered the payload
 }
 
 // Replay reprocesses the dead messages of an interchange, together with those that were rejected under older settings.

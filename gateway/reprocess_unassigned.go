@@ -136,7 +136,7 @@ func (x *unassignedReplay) receive(ctx context.Context, row *journal.Delivery, p
 // leave counts an interchange that stays unassigned.
 func (x *unassignedReplay) leave(why string) error {
 	x.result.Refused++
-	x.result.Diagnosis = &Diagnosis{Cause: CauseSenderNotAllowed, Detail: why}
+	x.result.Diagnosis = &journal.Diagnosis{Cause: CauseSenderNotAllowed, Detail: why}
 	return nil
 }
 

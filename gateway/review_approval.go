@@ -12,15 +12,11 @@ import (
 	"github.com/edigw/edigw/internal/store/approval"
 )
 
-// Maker is someone who took part in issuing a user's token or sign-in link, and who could therefore impersonate that
-// user.
-type Maker = approval.Maker
-
 // proposalFacts is stored with a proposal.
 type proposalFacts struct {
 	decisionFacts
 	approval.Confirmation
-	Makers []Maker `json:"makers,omitempty"` // of the proposer
+	Makers []approval.Maker `json:"makers,omitempty"` // of the proposer
 
 	// As in dedup.Proposed, which reads them.
 	Messages []int     `json:"message_indexes,omitempty"`

@@ -142,8 +142,8 @@ func checkReason(code, note string) error {
 // Person is the operator who performs an action. Operators are identified by name, regardless of which token they use.
 type Person struct {
 	Name   string
-	Role   string  // the role in which they act
-	Makers []Maker // who issued their credentials
+	Role   string           // the role in which they act
+	Makers []approval.Maker // who issued their credentials
 }
 
 // Decision is an operator's decision on a drift alert.

@@ -42,7 +42,7 @@ func (s *signed) delivery(id, mic, payload string) *gateway.Delivery {
 				return known, nil
 			}
 			s.renders++
-			made[key] = gateway.Rendered{Status: 200, ContentType: "multipart/report", Fields: gateway.Fields{{Name: "Message-ID", Value: fmt.Sprintf("<%d@edigw>", s.renders)}},
+			made[key] = gateway.Rendered{Status: 200, ContentType: "multipart/report", Fields: journal.Fields{{Name: "Message-ID", Value: fmt.Sprintf("<%d@edigw>", s.renders)}},
 				Body: fmt.Appendf(nil, "%s; %s; MDN %d", key, mic, s.renders)}
 			return made[key], nil
 		}}
@@ -190,10 +190,10 @@ func TestEvidence(t *testing.T) {
 	t.Parallel()
 	text := interchange("1", message{number: "R-1"})
 	entity := "Content-Type: application/edifact\r\n\r\n" + text
-	exhibits := func(t *testing.T, body *edi.Payload) []gateway.Exhibit {
+	exhibits := func(t *testing.T, body *edi.Payload) []journal.Exhibit {
 		t.Helper()
 		before := int64(len(entity) - len(text))
-		return []gateway.Exhibit{
+		return []journal.Exhibit{
 			{Name: "signed-entity", MediaType: "application/octet-stream", Body: body, Stretches: []journal.Stretch{{At: before, Offset: 0, Length: int64(len(text))}}},
 			{Name: "signature", MediaType: "application/pkcs7-signature", Body: edi.Bytes([]byte("DER"))},
 		}
@@ -260,7 +260,7 @@ func TestEvidence(t *testing.T) {
 		s.rig.policy(alone)
 		s.receive(s.delivery("m1", "mic-a", text))
 		d := s.delivery("m2", "mic-b", interchange("1", message{number: "R-1", amount: "900.00"}))
-		d.Evidence = []gateway.Exhibit{{Name: "signature", Body: edi.Bytes([]byte("DER"))}}
+		d.Evidence = []journal.Exhibit{{Name: "signature", Body: edi.Bytes([]byte("DER"))}}
 		s.receive(d)
 		held := `select count(*) from evidence where purge_month = '9999-01-01'`
 		if n := s.rig.count(held); n != 1 {

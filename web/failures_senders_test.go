@@ -10,6 +10,7 @@ import (
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/inbound/refusals"
 	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -30,7 +31,7 @@ func TestUnknownSendersAreMatchedToPartners(t *testing.T) {
 	refuse := func(transport, from, to string, when time.Time) api.FailureList {
 		r.resetRefusals()
 		r.Services.Receiving.Count(&gateway.Line{Transport: transport, Partner: gateway.UnknownPartner, Remote: "192.0.2.7",
-			Reason: "unknown-sender", Diagnosis: &gateway.Diagnosis{From: from, To: to}, Request: refusals.Request{HasContent: true}}, when)
+			Reason: "unknown-sender", Diagnosis: &journal.Diagnosis{From: from, To: to}, Request: refusals.Request{HasContent: true}}, when)
 		var list api.FailureList
 		r.Get(accounts.Admin, "/failures?kind=unknown_sender", &list)
 		return list

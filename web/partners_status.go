@@ -9,6 +9,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/api"
 	"github.com/edigw/edigw/internal/api/status"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -114,7 +115,7 @@ func partnersJournalled(d api.JournalEntry) partnersAttempt {
 
 func partnersTurnedAway(a gateway.TurnedAway) partnersAttempt {
 	return partnersAttempt{At: a.Last, Transport: a.Transport, Remote: a.Remote, Count: a.Count,
-		Diagnosis: status.DiagnosisOf(cmp.Or(a.Diagnosis, &gateway.Diagnosis{Cause: a.Reason}))}
+		Diagnosis: status.DiagnosisOf(cmp.Or(a.Diagnosis, &journal.Diagnosis{Cause: a.Reason}))}
 }
 
 // partnersTrial is the result of either form of the Test tab.

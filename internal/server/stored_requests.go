@@ -107,7 +107,7 @@ func (x *reauthentication) attemptsOf(ctx context.Context, latest *journal.Deliv
 }
 
 // stillRefused reports that the transport or the gateway has refused a stored request again.
-type stillRefused struct{ diagnosis *gateway.Diagnosis }
+type stillRefused struct{ diagnosis *journal.Diagnosis }
 
 // Error implements error.
 func (r *stillRefused) Error() string { return r.diagnosis.Cause }
@@ -261,7 +261,7 @@ func (x *reauthentication) process(ctx context.Context, row *journal.Delivery, d
 	}
 	r, err := receive(ctx, d)
 	if rejection, ok := errors.AsType[*gateway.Rejection](err); ok {
-		return nil, &stillRefused{&gateway.Diagnosis{Cause: rejection.Reason, Detail: rejection.Detail}}
+		return nil, &stillRefused{&journal.Diagnosis{Cause: rejection.Reason, Detail: rejection.Detail}}
 	}
 	paused, isPaused := errors.AsType[*gateway.Paused](err)
 	switch {

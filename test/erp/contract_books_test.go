@@ -88,7 +88,7 @@ func (c *contract) testKeyedInvoice(t *testing.T) {
 func (c *contract) assigned(t *testing.T, in *adapter.Invoice, number string, quantity int64) *adapter.Invoice {
 	t.Helper()
 	order := oneRecord(t, c, adapter.BooksQuery{}, func(o *ledger.Order) bool { return o.Number == number })
-	in.Assignments = []adapter.Assignment{{Part: ledger.Line, Share: decimal.NewFromInt(1), Order: order.ID,
+	in.Assignments = []ledger.Assignment{{Part: ledger.Line, Share: decimal.NewFromInt(1), Order: order.ID,
 		OrderLine: order.Lines[0].ID, Quantity: decimal.NewFromInt(quantity)}}
 	return in
 }

@@ -61,9 +61,9 @@ type Result struct {
 	// DueDate is empty if it is unknown, or if the invoice is payable in instalments.
 	Document *model.Document
 
-	Instalments []Instalment // by date; none, or at least two that add up to the amount due
-	UnreadTerms bool         // the invoice states payment terms that give no certain date, so no default applies
-	TaxScheme   string       // VAT or GST; the tax categories of the file always say VAT, as EN 16931 requires
+	Instalments []due.Instalment // by date; none, or at least two that add up to the amount due
+	UnreadTerms bool             // the invoice states payment terms that give no certain date, so no default applies
+	TaxScheme   string           // VAT or GST; the tax categories of the file always say VAT, as EN 16931 requires
 
 	DefaultDueDate bool // the due date comes from the register, and not from the invoice
 	Discount       due.Discount

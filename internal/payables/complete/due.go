@@ -10,9 +10,6 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 )
 
-// Instalment is a part of the amount due with its own due date.
-type Instalment = due.Instalment
-
 // completeDueDate sets BT-9 or the instalments, and the cash discount.
 func (c *completion) completeDueDate() {
 	in := due.Input{Document: c.d, Format: c.format, Received: c.in.Received,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/store/approval"
 )
@@ -117,8 +118,8 @@ type Progress struct {
 
 	// Assignments are those of the last attempt. Without Assigned, the entry's links are unknown: an earlier release has
 	// made them, or a database restore has removed the record.
-	Assignments []adapter.Assignment `json:"assignments,omitempty"`
-	Assigned    bool                 `json:"assigned,omitempty"`
+	Assignments []ledger.Assignment `json:"assignments,omitempty"`
+	Assigned    bool                `json:"assigned,omitempty"`
 
 	Former  []formerEntry `json:"former,omitempty"`
 	Revived string        `json:"revived,omitempty"` // the number of a former entry that is no longer cancelled

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/store/documents"
 	"github.com/edigw/edigw/internal/store/outbox"
@@ -55,7 +56,7 @@ func (r *run) restoreEntry(ctx context.Context, found adapter.Result) error {
 	}
 	var wanted bool
 	var assigned bool
-	var assignments []adapter.Assignment
+	var assignments []ledger.Assignment
 	if err := r.update(ctx, func(c *change) {
 		c.Stopped = true
 		c.Enforced = ""

@@ -19,7 +19,7 @@ import (
 
 // linksFit reports whether the order lines of a withdrawn entry are still open for it. known is Progress.Assigned.
 // Progress.Restoring already reserves the lines against later jobs.
-func (r *run) linksFit(ctx context.Context, known bool, assignments []adapter.Assignment) (bool, error) {
+func (r *run) linksFit(ctx context.Context, known bool, assignments []ledger.Assignment) (bool, error) {
 	if !adapter.WritesAssignments(r.adapter) || known && len(assignments) == 0 {
 		return true, nil
 	}
@@ -59,7 +59,7 @@ func (r *run) mayHaveLinks(ctx context.Context, b *books.Books) (bool, error) {
 }
 
 // assignmentsFit reports whether the assignments bill no order line twice.
-func assignmentsFit(assignments []adapter.Assignment, accounts []*chain.OrderAccount) bool {
+func assignmentsFit(assignments []ledger.Assignment, accounts []*chain.OrderAccount) bool {
 	open := map[string]decimal.Decimal{}
 	for _, x := range assignments {
 		open[x.OrderLine] = open[x.OrderLine].Add(x.Quantity)

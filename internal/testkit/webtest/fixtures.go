@@ -24,6 +24,7 @@ import (
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/store/accounts"
 	"github.com/edigw/edigw/internal/store/documents"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/transport/source"
 )
@@ -205,7 +206,7 @@ func Quarantined(t *testing.T, r *Rig) string {
 	t.Helper()
 	text := []byte("sealed by somebody else")
 	d := &gateway.Delivery{Transport: "as2", Partner: r.Directory.Partner("acme"), TransportID: "as2:NORTH:forged", Received: time.Now(), Remote: "203.0.113.5",
-		Payload: edi.Bytes(text), SHA256: sha256.Sum256(text), Evidence: []gateway.Exhibit{gateway.AsRequest([]byte("Content-Type: text/plain\r\n\r\n"), edi.Bytes(text))}, Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: "authentication-failed", Detail: "The message is signed with an unregistered certificate."}}
+		Payload: edi.Bytes(text), SHA256: sha256.Sum256(text), Evidence: []journal.Exhibit{gateway.AsRequest([]byte("Content-Type: text/plain\r\n\r\n"), edi.Bytes(text))}, Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: "authentication-failed", Detail: "The message is signed with an unregistered certificate."}}
 	theirs := (*gateway.Rejection)(nil)
 	if _, err := r.Gateway.Receive(t.Context(), d); !errors.As(err, &theirs) {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/protocol/proxy"
+	"github.com/edigw/edigw/internal/store/journal"
 )
 
 // journalled lists the authentication failures that are recorded in the claimed partner's journal: forged headers and
@@ -31,7 +32,7 @@ func (h *Handler) journalAuthFailure(r *http.Request, line *gateway.Line) {
 	_, err := h.Receive(context.WithoutCancel(r.Context()), &gateway.Delivery{
 		Transport: Transport, Partner: p, TransportID: line.MessageID, Received: h.now(), Remote: line.Remote,
 		Fault:     &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason, Detail: journalDetails[reason]},
-		Diagnosis: &gateway.Diagnosis{Cause: reason, Detail: journalDetails[reason]},
+		Diagnosis: &journal.Diagnosis{Cause: reason, Detail: journalDetails[reason]},
 	})
 	if err != nil && !errors.As(err, &rejection) {
 		h.log().WarnContext(r.Context(), "failed to record an authentication failure in the journal", "claimed", p.ID, "reason", reason, "error", err)

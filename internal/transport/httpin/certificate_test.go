@@ -15,6 +15,7 @@ import (
 
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/protocol/proxy"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/partners"
 )
@@ -166,8 +167,8 @@ func TestForgedCertificateHeader(t *testing.T) {
 		t.Run(reason+": journalled under the partner whose name was used", func(t *testing.T) {
 			got := in.journalledBy(t, journalled, 1)
 			want := []*gateway.Delivery{{Transport: "http", Partner: in.Partner("acme"), Received: in.Now(), Remote: "203.0.113.5",
-				Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason}, Diagnosis: &gateway.Diagnosis{Cause: reason}}}
-			diff := cmp.Diff(want, got, cmpopts.IgnoreFields(gateway.Rejection{}, "Detail"), cmpopts.IgnoreFields(gateway.Diagnosis{}, "Detail"),
+				Fault: &gateway.Rejection{Answer: gateway.ToldUnproven, Reason: reason}, Diagnosis: &journal.Diagnosis{Cause: reason}}}
+			diff := cmp.Diff(want, got, cmpopts.IgnoreFields(gateway.Rejection{}, "Detail"), cmpopts.IgnoreFields(journal.Diagnosis{}, "Detail"),
 				cmpopts.IgnoreUnexported(gateway.Rejection{}))
 			if diff != "" || got[0].Fault.Detail == "" {
 				t.Error(diff)

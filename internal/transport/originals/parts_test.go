@@ -18,6 +18,7 @@ import (
 	"github.com/edigw/edigw/edi"
 	"github.com/edigw/edigw/edifact"
 	"github.com/edigw/edigw/gateway"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit"
 	"github.com/edigw/edigw/internal/testkit/mailtest"
@@ -32,7 +33,7 @@ func (r *rig) receiveParts(partner string, parts ...string) {
 	d := &gateway.Delivery{Transport: "as4", Partner: r.Directory.Partner(partner), TransportID: "as4:north:" + uuid.NewString(),
 		Payload: edi.Bytes([]byte(text)), SHA256: sha256.Sum256([]byte(text)), Received: time.Now(), Render: webtest.Rendered}
 	for i := range parts {
-		d.Evidence = append(d.Evidence, gateway.Exhibit{Name: fmt.Sprint("part-", i+1), Body: edi.Bytes(nil)})
+		d.Evidence = append(d.Evidence, journal.Exhibit{Name: fmt.Sprint("part-", i+1), Body: edi.Bytes(nil)})
 		if i > 0 {
 			d.Parts = append(d.Parts, int64(len(strings.Join(parts[:i], ""))))
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/edigw/edigw/internal/protocol/filetimes"
 	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/store/stableid"
 	"github.com/edigw/edigw/internal/testkit/webtest"
@@ -135,7 +136,7 @@ func scenarios() map[string]scenario {
 			},
 			occur: func(r *rig, partner string, n int) {
 				r.Services.Receiving.Count(&gateway.Line{Transport: "as4", Partner: gateway.UnknownPartner, Reason: "unknown-sender",
-					Diagnosis: &gateway.Diagnosis{From: fmt.Sprint("urn:", partner, n), To: "urn:north"},
+					Diagnosis: &journal.Diagnosis{From: fmt.Sprint("urn:", partner, n), To: "urn:north"},
 					Request:   refusals.Request{HasContent: true}}, time.Now())
 			},
 			fix: func(r *rig) { r.Receive("acme", "", invoice("acme", 1)) }},

@@ -21,6 +21,7 @@ import (
 	"github.com/edigw/edigw/internal/projection/indexes"
 	"github.com/edigw/edigw/internal/restore/recovery"
 	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/internal/store/outbox"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
@@ -149,7 +150,7 @@ func (r *rig) refuseRequest(claimed, from string) {
 	line := &gateway.Line{Transport: "http", Partner: gateway.UnknownPartner, Claimed: claimed, Reason: "unauthenticated"}
 	if from != "" {
 		line = &gateway.Line{Transport: "as2", Partner: gateway.UnknownPartner, Reason: "unknown-sender",
-			Diagnosis: &gateway.Diagnosis{From: from, To: "NORTH"}}
+			Diagnosis: &journal.Diagnosis{From: from, To: "NORTH"}}
 	}
 	line.Request.HasContent = true
 	r.Services.Receiving.Count(line, time.Now())

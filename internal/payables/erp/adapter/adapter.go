@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/edigw/edigw/internal/doc/due"
+	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/doc/model"
 	"github.com/edigw/edigw/internal/payables/suppliers"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -229,7 +230,7 @@ type Invoice struct {
 	Prepared time.Time `json:"prepared"`           // when the content was fixed, for headers such as Date
 	Shipment *Shipment `json:"shipment,omitempty"` // only for a despatch advice
 
-	Assignments []Assignment `json:"assignments,omitempty"`
+	Assignments []ledger.Assignment `json:"assignments,omitempty"`
 
 	// Still, if not nil, fails once another process may have taken over. An adapter that makes several requests calls it
 	// immediately before the one that creates the entry, and returns its error unchanged.

@@ -3,12 +3,7 @@ package adapter
 import (
 	"errors"
 	"fmt"
-
-	"github.com/edigw/edigw/internal/doc/ledger"
 )
-
-// Assignment links a part of a document to a line of an order in the ERP.
-type Assignment = ledger.Assignment
 
 // AssignmentWriter is a BooksReader that links its entries to orders. It writes Invoice.Assignments as they are, and never
 // looks for an order, a line or a conversion itself. Its orders and receipts are read even without the three-way match.

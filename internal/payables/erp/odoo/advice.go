@@ -13,6 +13,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/odoo/json2"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -116,7 +117,7 @@ func (b *books) translateAdvice(ctx context.Context, advice *adapter.Invoice) (h
 	if !b.hasReceipts() {
 		return nil, nil, final("expected shipments need the apps Purchase and Inventory in Odoo")
 	}
-	assignments := slices.DeleteFunc(slices.Clone(advice.Assignments), func(a adapter.Assignment) bool { return a.Receipt != "" })
+	assignments := slices.DeleteFunc(slices.Clone(advice.Assignments), func(a ledger.Assignment) bool { return a.Receipt != "" })
 	if len(assignments) == 0 {
 		return nil, nil, final("no confirmed order expects its goods. %s", advice.Unassigned)
 	}

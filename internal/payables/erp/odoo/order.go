@@ -92,7 +92,7 @@ func sameItem(a, b ledger.Item) bool {
 func (*odoo) WritesAssignments() {}
 
 // assignedOrders reads the orders of assignments in one call. It returns them by their names, and their lines by their IDs.
-func (b *books) assignedOrders(ctx context.Context, assignments []adapter.Assignment) (map[string]*order, map[string]*orderLine, error) {
+func (b *books) assignedOrders(ctx context.Context, assignments []ledger.Assignment) (map[string]*order, map[string]*orderLine, error) {
 	if len(assignments) == 0 {
 		return nil, nil, nil
 	}
@@ -117,7 +117,7 @@ func (b *books) assignedOrders(ctx context.Context, assignments []adapter.Assign
 			lines[idList(o.Lines[j].ID)] = &o.Lines[j]
 		}
 	}
-	if slices.ContainsFunc(assignments, func(a adapter.Assignment) bool { return lines[a.OrderLine] == nil }) {
+	if slices.ContainsFunc(assignments, func(a ledger.Assignment) bool { return lines[a.OrderLine] == nil }) {
 		return nil, nil, adapter.ErrOrderChanged
 	}
 	return orders, lines, nil

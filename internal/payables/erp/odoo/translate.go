@@ -183,7 +183,7 @@ func (d *draft) addLines() error {
 }
 
 // count returns the quantity of an assignment as the bill has it.
-func (d *draft) count(a *adapter.Assignment) decimal.Decimal {
+func (d *draft) count(a *ledger.Assignment) decimal.Decimal {
 	if d.refund {
 		return a.Quantity.Neg()
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
 )
@@ -91,7 +92,7 @@ func parseIDs(ids []string) []int64 {
 }
 
 // assignedLines reads the purchase lines of assignments, by their IDs.
-func (b *books) assignedLines(ctx context.Context, assignments []adapter.Assignment) (map[string]*purchaseLine, error) {
+func (b *books) assignedLines(ctx context.Context, assignments []ledger.Assignment) (map[string]*purchaseLine, error) {
 	if len(assignments) == 0 {
 		return nil, nil
 	}

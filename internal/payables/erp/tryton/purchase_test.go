@@ -43,7 +43,7 @@ func beans(order string, quantity int) sample {
 func (r *rig) assign(t *testing.T, in *adapter.Invoice, order string, quantity, whole int64) *adapter.Invoice {
 	t.Helper()
 	id := r.id(t, "select id from purchase_purchase where number = $1", order)
-	in.Assignments = append(in.Assignments, adapter.Assignment{Part: ledger.Line, Order: fmt.Sprint(id),
+	in.Assignments = append(in.Assignments, ledger.Assignment{Part: ledger.Line, Order: fmt.Sprint(id),
 		OrderLine: fmt.Sprint(r.id(t, "select id from purchase_line where purchase = $1", id)),
 		Quantity:  decimal.NewFromInt(quantity), Share: decimal.NewFromInt(quantity).Div(decimal.NewFromInt(whole))})
 	return in

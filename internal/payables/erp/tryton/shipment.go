@@ -16,6 +16,7 @@ import (
 
 	"github.com/shopspring/decimal"
 
+	"github.com/edigw/edigw/internal/doc/ledger"
 	"github.com/edigw/edigw/internal/payables/erp/adapter"
 	"github.com/edigw/edigw/internal/payables/erp/tryton/rpc"
 	"github.com/edigw/edigw/internal/store/documents"
@@ -193,7 +194,7 @@ type pendingMove struct {
 }
 
 func (b *books) planShipment(ctx context.Context, advice *adapter.Invoice) (*shipmentPlan, error) {
-	assignments := slices.DeleteFunc(slices.Clone(advice.Assignments), func(a adapter.Assignment) bool { return a.Receipt != "" })
+	assignments := slices.DeleteFunc(slices.Clone(advice.Assignments), func(a ledger.Assignment) bool { return a.Receipt != "" })
 	if len(assignments) == 0 {
 		return nil, final("no confirmed purchase expects its goods. %s", advice.Unassigned)
 	}
@@ -235,7 +236,7 @@ func (b *books) planShipment(ctx context.Context, advice *adapter.Invoice) (*shi
 }
 
 // allocate spreads the assigned quantities over the pending moves of their purchase lines.
-func allocate(assignments []adapter.Assignment, ordered map[string]*purchaseLine, moves []*pendingMove) error {
+func allocate(assignments []ledger.Assignment, ordered map[string]*purchaseLine, moves []*pendingMove) error {
 	byOrigin := map[string][]*pendingMove{}
 	for _, m := range moves {
 		byOrigin[m.Origin] = append(byOrigin[m.Origin], m)

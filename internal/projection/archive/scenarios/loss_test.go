@@ -21,6 +21,7 @@ import (
 	"github.com/edigw/edigw/gateway"
 	"github.com/edigw/edigw/internal/projection/archive"
 	"github.com/edigw/edigw/internal/retention/purge"
+	"github.com/edigw/edigw/internal/store/journal"
 	"github.com/edigw/edigw/partners"
 )
 
@@ -35,7 +36,7 @@ func (r *rig) interchange(reference, body string) original {
 			r.Now().UTC().Format("060102:1504"), reference, body, strings.Count(body, "'")+1)}
 }
 
-func (r *rig) send(transportID, text string, evidence ...gateway.Exhibit) {
+func (r *rig) send(transportID, text string, evidence ...journal.Exhibit) {
 	r.t.Helper()
 	_, err := r.gateway.Receive(r.t.Context(), &gateway.Delivery{Transport: "http", Partner: r.directory.Partner("acme"),
 		Payload: edi.Bytes([]byte(text)), SHA256: sum(text), Received: r.Now(), Evidence: evidence,
@@ -68,7 +69,7 @@ func TestOriginalsOutlastTheirPayloadsWithoutAnArchive(t *testing.T) {
 	r.send("2", rejected.text)
 	inContainer, withAttachment, alone, plain := despatch(3), despatch(4), despatch(5), despatch(6)
 	r.send("3", zipped(inContainer, pdf))
-	r.send("4", withAttachment.text, gateway.Exhibit{Name: "part-2-invoice.pdf", MediaType: "application/pdf", Body: edi.Bytes([]byte(pdf))})
+	r.send("4", withAttachment.text, journal.Exhibit{Name: "part-2-invoice.pdf", MediaType: "application/pdf", Body: edi.Bytes([]byte(pdf))})
 	r.send("5", zipped(alone))
 	r.send("6", plain.text)
 	if generic, despatches := r.count("document where class = 'generic'"), r.count("document where class = 'despatch'"); generic != 1 || despatches != 4 {

@@ -149,7 +149,7 @@ func (r *rig) deliver(sender, body, padding string) original {
 	payload := edi.Bytes([]byte(text))
 	_, err := r.gateway.Receive(r.t.Context(), &gateway.Delivery{Transport: "http", Partner: r.directory.Partner(sender), Payload: payload,
 		SHA256: sum(text), Received: r.Now(), TransportID: dedup.TransportKey("http", "north", fmt.Sprint("T", r.received)),
-		Evidence: []gateway.Exhibit{{Name: "../signed entity.eml", MediaType: "message/rfc822", Body: edi.Bytes([]byte("header\r\n")),
+		Evidence: []journal.Exhibit{{Name: "../signed entity.eml", MediaType: "message/rfc822", Body: edi.Bytes([]byte("header\r\n")),
 			Stretches: []journal.Stretch{{At: 8, Length: payload.Size()}}}},
 		Render: func(*gateway.Receipt) (gateway.Rendered, error) {
 			return gateway.Rendered{Status: 201, ContentType: "text/plain", Body: []byte("receipt")}, nil
