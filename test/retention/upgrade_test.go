@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/edigw/edigw/internal/postgres/embeddedpg"
@@ -20,6 +21,7 @@ import (
 	"github.com/edigw/edigw/internal/testkit/pgtest"
 	"github.com/edigw/edigw/internal/testkit/release"
 	"github.com/edigw/edigw/internal/testkit/site"
+	"github.com/edigw/edigw/internal/testkit/wait"
 )
 
 // compareWithPreviousRelease runs the previous release on one copy of a demo, and the current build on another.
@@ -37,15 +39,22 @@ func compareWithPreviousRelease(t *testing.T, demo string) {
 		in.awaitNone(`payment where due`)
 		in.awaitJobs()
 	}
-	want := previous.statuses()
-	// Release 0.9 reports a source as not running while the gateway starts. The right result is no row.
-	maps.DeleteFunc(want, func(_, status string) bool { return strings.Contains(status, " failure source ") })
-	if len(want) < 300 {
-		t.Fatalf("the history has only %d statuses", len(want))
-	}
-	if diff := cmp.Diff(want, upgraded.statuses()); diff != "" {
-		t.Errorf("statuses (-previous +upgraded):\n%s", diff)
-	}
+	// Each gateway pauses the demo's missing ERP after some failures, but not at the same moment.
+	wait.Progress(t, "the statuses are equal (-previous +upgraded)", func() (string, bool) {
+		want := previous.statuses()
+		// Release 0.9 reports a source as not running while the gateway starts. The right result is no row.
+		maps.DeleteFunc(want, func(_, status string) bool { return strings.Contains(status, " failure source ") })
+		if len(want) < 300 {
+			t.Fatalf("the history has only %d statuses", len(want))
+		}
+		got := upgraded.statuses()
+		isPause := func(_, status string) bool { return strings.Contains(status, " erp paused ") }
+		if diff := cmp.Diff(want, got, cmpopts.IgnoreMapEntries(isPause)); diff != "" {
+			t.Fatalf("statuses (-previous +upgraded):\n%s", diff)
+		}
+		diff := cmp.Diff(want, got)
+		return diff, diff == ""
+	})
 
 	// At first nothing has expired. Later the payloads have, and at last everything that has a default period.
 	kept := original
