@@ -91,7 +91,7 @@ func (q *Queue) notify(ctx context.Context, scope Scope) error {
 		}
 	}
 	for id, n := range notices {
-		if rows[id] != nil || s.proposed[id] || n.Closed != nil {
+		if rows[id] != nil || s.moved[id] || n.Closed != nil {
 			continue
 		}
 		change, due, err := s.reportEnd(ctx, n, rows)

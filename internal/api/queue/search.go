@@ -79,7 +79,7 @@ type Search struct {
 	added      map[string]bool
 
 	dismissed  map[string]bool   // the problems with a dismissed item
-	proposed   map[string]bool   // the problems that an item has left only to await approval
+	moved      map[string]bool   // the problems that an item has left only for another row, such as to await approval
 	incomplete map[part]bool     // where the search has reached a limit
 	closed     map[string]string // the assignments whose items were not found
 
@@ -96,7 +96,7 @@ type part struct{ kind, partner string }
 // search passes each open item to visit.
 func (q *Queue) search(ctx context.Context, scope Scope, visit func(Item)) (s *Search, err error) {
 	s = &Search{Reader: status.Reader{Services: q.services, Who: scope.Who}, queue: q, scope: scope, visit: visit,
-		added: map[string]bool{}, dismissed: map[string]bool{}, proposed: map[string]bool{}, read: map[missing.Ref][]byte{},
+		added: map[string]bool{}, dismissed: map[string]bool{}, moved: map[string]bool{}, read: map[missing.Ref][]byte{},
 		incomplete: map[part]bool{}, latest: map[string][]*journal.Delivery{}, pauses: map[string]Pause{}}
 	if s.cursor, err = q.records().Cursor(ctx); err != nil {
 		return nil, err
@@ -166,7 +166,10 @@ func (s *Search) Add(item Item) {
 	item.ProblemID = item.problemID()
 	if former := item; item.formerReason != "" {
 		former.Reason = item.formerReason
-		s.proposed[former.problemID()] = true
+		s.moved[former.problemID()] = true
+	}
+	if item.Alert != nil && item.groupable() { // it may have had a row of its own before its cause was known
+		s.moved[item.ID] = true
 	}
 	item.Page = cmp.Or(item.Page, problemPage(item.ProblemID))
 	item.Since = item.Since.UTC()

@@ -262,3 +262,23 @@ func TestAGatewayThatHasJustStartedDoesNotReportItsSourcesAsNotRunning(t *testin
 		t.Errorf("events: %q", r.events(id))
 	}
 }
+
+func TestADriftThatJoinsTheRowOfItsCauseIsNotResolved(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.receive("constant", invoice("acme", 1))
+	r.receive("constant", invoice("acme", 2))
+	r.wantEnds("")
+	alone := r.rows("drift")[0].ID
+
+	r.receive("constant", invoice("acme", 3))
+	if r.rows("drift")[0].ID == alone {
+		t.Fatal("the drift has kept its own row")
+	}
+	r.wantEnds("")
+
+	for _, digest := range r.rows("drift")[0].Members[0].Alert.Digests {
+		r.ask("POST", "/drift/"+alone+"/decide", fmt.Sprintf(`{"decision": "reject", "reason": "sent_by_mistake", "payload_sha256": "%x"}`, digest))
+	}
+	r.wantEndOf(alone, "resolved")
+}
