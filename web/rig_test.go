@@ -13,6 +13,7 @@ import (
 
 	"github.com/edigw/edigw/internal/api/apiserver"
 	"github.com/edigw/edigw/internal/store/accounts"
+	"github.com/edigw/edigw/internal/testkit/wait"
 	"github.com/edigw/edigw/internal/testkit/webtest"
 )
 
@@ -43,7 +44,7 @@ func (r *rig) sessionOf(role accounts.Role, age, idle time.Duration) string {
 // browse asks for a page, or sends a form.
 func (r *rig) browse(session, method, path string, form url.Values, headers ...string) webtest.Response {
 	r.T.Helper()
-	ctx, cancel := context.WithTimeout(r.T.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(r.T.Context(), wait.Stall)
 	defer cancel()
 	req := httptest.NewRequestWithContext(ctx, method, path, strings.NewReader(form.Encode()))
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
