@@ -62,3 +62,15 @@ func (s *Search) soleNumber(ctx context.Context, a *dedup.Alert) (string, error)
 
 // CauseProblem returns the ID of the row for a partner's drifts with one cause.
 func CauseProblem(partner, cause string) string { return stableid.ItemID(Drifts, partner, cause) }
+
+// driftMayHaveLeft reports whether a drift of the partner has got a row of its own since a problem was reported, because of a
+// further payload. It may have been in that problem's row before.
+func driftMayHaveLeft(_ context.Context, _ *Search, ended endedStop) (bool, error) {
+	for _, r := range ended.open {
+		standsAlone := r.lead.Alert != nil && r.lead.Alert.DigestsSeen() > 1 && !r.lead.groupable()
+		if standsAlone && r.lead.Partner == ended.Owner && !r.Last.Before(ended.reported) {
+			return true, nil
+		}
+	}
+	return false, nil
+}

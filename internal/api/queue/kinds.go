@@ -98,7 +98,8 @@ var RestoreKinds = []string{lostMessages, changedIDs, uncertainOriginals}
 // Kinds lists the gateway's kinds. Each needs a scenario in scenarios/kinds_test.go.
 var Kinds = []Kind{
 	// Receiving.
-	{Name: Drifts, Find: findDrifts, By: byPartner | byReason, Stops: sometimes, Ends: "decided", Action: api.ActionDecide},
+	{Name: Drifts, Find: findDrifts, By: byPartner | byReason, Stops: sometimes, Ends: "decided", Action: api.ActionDecide,
+		WaitsElsewhere: driftMayHaveLeft},
 	{Name: missing.Rejection, Find: findRejections, By: byPartner | byReason, Stops: sometimes, Ends: "arrived",
 		Action: api.ActionReevaluate, Dismissal: ForAWeek},
 	{Name: missing.Refusal, Find: findRefusals, By: byPartner | byReason, Stops: sometimes, Ends: "verified", Dismissal: ForAWeek,

@@ -282,3 +282,21 @@ func TestADriftThatJoinsTheRowOfItsCauseIsNotResolved(t *testing.T) {
 	}
 	r.wantEndOf(alone, "resolved")
 }
+
+func TestARowThatItsDriftLeavesUndecidedIsNotResolved(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	withNote := func(note string) string {
+		return invoice("acme", 1, "NAD+SU", "FTX+REG+++"+note+"'NAD+SU", "UNT+14", "UNT+15")
+	}
+	r.receive("", invoice("acme", 1))
+	r.receive("", withNote("Registered in Kiel"))
+	r.wantEnds("")
+	shared := r.rows("drift")[0].ID
+
+	r.receive("", withNote("Registered in Bonn"))
+	if r.rows("drift")[0].ID == shared {
+		t.Fatal("the drift has kept its row")
+	}
+	r.wantEnds("")
+}
