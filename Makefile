@@ -34,8 +34,10 @@ QUICK_JVM := JAVA_TOOL_OPTIONS="$${JAVA_TOOL_OPTIONS:-} -XX:TieredStopAtLevel=1 
 GO_TEST = $(DEV) use_tmpfs && RAPID_SEED=$${RAPID_SEED:-20261129} \
 	test/progress go test -vet=off -timeout 60m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
 # The detector needs cgo, but a test that builds edigw must do so without, to reuse the build cache. Cryptography,
-# compression and these parsers only compute, and instrumenting them would dominate the run.
-GO_RACE = export GORACE=atexit_sleep_ms=0; $(DEV) CGO_ENABLED=1 && $(GO_TEST) -race -count=1 -exec 'env CGO_ENABLED=0' \
+# compression and these parsers only compute, and instrumenting them would dominate the run. Such packages would use Go's
+# size-specialised allocators, which do not tell the detector that memory is reused, so it would report false races.
+GO_RACE = export GORACE=atexit_sleep_ms=0 GOEXPERIMENT=nosizespecializedmalloc; $(DEV) CGO_ENABLED=1 && \
+	$(GO_TEST) -race -count=1 -exec 'env CGO_ENABLED=0 GOEXPERIMENT=' \
 	-gcflags={crypto/internal/fips140,compress,math/big,regexp,golang.org/x/crypto}/...='-race=false -dwarf=false -c=1' \
 	-gcflags=github.com/{alecthomas/kong,goccy/go-yaml,klauspost/compress,santhosh-tekuri/jsonschema}/...='-race=false -dwarf=false -c=1'
 
