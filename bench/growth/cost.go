@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"runtime"
+	"time"
 )
 
 // counters are the kinds of work that are counted. An excess below the noise is ignored: a page may refresh its
@@ -40,6 +42,21 @@ func (in *installation) measure(ctx context.Context, do func() (result int, refu
 			where query not like '%pg_get_indexdef%') as s`,
 	).Scan(&c.work[0], &c.work[1], &c.work[2], &c.statement)
 	return c, err
+}
+
+// awaitIdleDatabase returns when the gateway has stopped using the database. A page's navigation counts are loaded in the
+// background, and would otherwise count towards the next request.
+func (in *installation) awaitIdleDatabase(ctx context.Context) error {
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+		var idle bool
+		if err := in.admin.QueryRow(ctx, `
+			select not exists (select from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()
+				and (state = 'active' or state_change > pg_catalog.clock_timestamp() - interval '50 milliseconds'))`,
+		).Scan(&idle); idle || err != nil {
+			return err
+		}
+	}
+	return errors.New("the gateway has used the database for a minute without a request")
 }
 
 // least returns the later of two runs of an operation, with the lower count of each kind.

@@ -298,6 +298,11 @@ func (in *installation) must(ctx context.Context, r request) (response, error) {
 
 // measureRequest sends a request, and waits for the purge if it has started one.
 func (in *installation) measureRequest(ctx context.Context, r request) (c cost, res response, err error) {
+	if r.method != http.MethodGet { // it cannot be repeated; see measureRead
+		if err := in.awaitIdleDatabase(ctx); err != nil {
+			return c, res, err
+		}
+	}
 	c, err = in.measure(ctx, func() (int, string, error) {
 		if res, err = r.send(ctx); err != nil {
 			return 0, err.Error(), ctx.Err()
