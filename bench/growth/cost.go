@@ -14,6 +14,9 @@ var counters = [...]struct {
 	noise float64
 }{{"statements", 60}, {"buffers", 600}, {"rows", 400}, {"allocations", 15_000}}
 
+// allocations is the index of that counter.
+const allocations = 3
+
 // cost is what one operation took and produced.
 type cost struct {
 	work      [len(counters)]float64
@@ -34,7 +37,7 @@ func (in *installation) measure(ctx context.Context, do func() (result int, refu
 		return c, err
 	}
 	runtime.ReadMemStats(&after)
-	c.work[3] = float64(after.Mallocs - before.Mallocs)
+	c.work[allocations] = float64(after.Mallocs - before.Mallocs)
 	err = in.admin.QueryRow(ctx, `
 		select coalesce(sum(calls), 0), coalesce(sum(buffers), 0), coalesce(sum(rows), 0),
 			coalesce(left(regexp_replace((array_agg(query order by buffers desc))[1], '\s+', ' ', 'g'), 200), '')

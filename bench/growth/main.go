@@ -100,7 +100,7 @@ func compareCounts(ctx context.Context, chosen []dimension, selected *regexp.Reg
 	}
 	faults := reportRefusals(base)
 	for _, d := range chosen {
-		large, err := measureAll(ctx, d.large, selected, base)
+		large, err := measureLarge(ctx, d, selected, base)
 		if err != nil {
 			return fmt.Errorf("more %s: %w", d.name, err)
 		}
@@ -110,6 +110,23 @@ func compareCounts(ctx context.Context, chosen []dimension, selected *regexp.Reg
 		return fmt.Errorf("%d results are not explained in bench/growth/exceptions.txt", faults)
 	}
 	return nil
+}
+
+// measureLarge is like measureAll for the large installation of a dimension. The gateway parses the OpenAPI document again
+// every minute, in whichever request comes next. If allocations seem to grow, the lower count of two runs therefore applies.
+func measureLarge(ctx context.Context, d dimension, selected *regexp.Regexp, base map[string]cost) (map[string]cost, error) {
+	large, err := measureAll(ctx, d.large, selected, base)
+	if err != nil || !growsInAllocations(d.name, base, large) {
+		return large, err
+	}
+	second, err := measureAll(ctx, d.large, selected, base)
+	for name, c := range large {
+		if again, measured := second[name]; measured && again.refusal == c.refusal {
+			c.work[allocations] = min(c.work[allocations], again.work[allocations])
+			large[name] = c
+		}
+	}
+	return large, err
 }
 
 // measureAll builds an installation, and returns the cost of each operation by its name. base holds the costs of the

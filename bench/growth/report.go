@@ -49,6 +49,21 @@ func reportRefusals(costs map[string]cost) (faults int) {
 	return faults
 }
 
+// growsInAllocations reports whether an operation allocates more than its result or an exception allows.
+func growsInAllocations(dimension string, base, large map[string]cost) bool {
+	for name, from := range base {
+		to := large[name]
+		allowed := resultGrowth(from, to)
+		if excepted(dimension, name) {
+			allowed = factor
+		}
+		if slices.Contains(exceeding(from, to, allowed), allocations) {
+			return true
+		}
+	}
+	return false
+}
+
 // reportGrowth prints the operations that grow faster than their result, and returns how many are not excepted. An
 // exception allows only linear growth.
 func reportGrowth(dimension string, base, large map[string]cost) (faults int) {
