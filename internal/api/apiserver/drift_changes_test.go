@@ -61,6 +61,10 @@ func walkFurtherChanges(t *testing.T, n int) {
 					reference++
 				}
 				r.Receive("acme", "", class.file(first, first, n, func(int) []string { return nil }))
+				// The test server has no autovacuum. With the plans for empty tables, each file would take longer than the last.
+				if stored := (i + 1) * n; stored%2000 == 0 {
+					r.MustExec(`analyze`)
+				}
 				r.Receive("acme", "", class.file(reference, first, n, func(i int) []string {
 					if i == n-2 {
 						return append([]string{change.from, change.to}, w.edits...)
